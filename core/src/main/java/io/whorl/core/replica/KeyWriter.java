@@ -20,12 +20,19 @@ final class KeyWriter {
     private final BucketDefinition bucket;
     private final ReplicaStore store;
     private final DotGenerator dots;
+    private final RecentMerges recentMerges;
     private final PlantedBugs bugs;
 
-    KeyWriter(BucketDefinition bucket, ReplicaStore store, DotGenerator dots, PlantedBugs bugs) {
+    KeyWriter(
+            BucketDefinition bucket,
+            ReplicaStore store,
+            DotGenerator dots,
+            RecentMerges recentMerges,
+            PlantedBugs bugs) {
         this.bucket = bucket;
         this.store = store;
         this.dots = dots;
+        this.recentMerges = recentMerges;
         this.bugs = bugs;
     }
 
@@ -87,6 +94,7 @@ final class KeyWriter {
         DotSet seen = store.seen();
         DotSet newSeen = seen.add(dot);
         Record stripped = store.commit(key, stored, next, dot, newSeen);
+        recentMerges.rememberWrite(key, filled, context, next);
         dots.markIssued();
         return Optional.of(new LocalWriteResult(
                 dot,

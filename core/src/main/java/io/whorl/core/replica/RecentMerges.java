@@ -41,6 +41,13 @@ final class RecentMerges {
         }
     }
 
+    /** Records a write that this replica has coordinated, if its context is the first to name other writes. */
+    void rememberWrite(byte[] key, Record before, DotSet context, Record after) {
+        if (keepsAny(before, after) && !before.history().containsAll(context)) {
+            add(conflicts, key, before, after);
+        }
+    }
+
     private static void add(List<RememberedMerge> merges, byte[] key, Record before, Record after) {
         if (merges.size() == MAX_MERGES) {
             merges.remove(0);

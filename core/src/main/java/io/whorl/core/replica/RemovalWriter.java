@@ -18,10 +18,12 @@ import java.util.function.Predicate;
 final class RemovalWriter {
     private final ReplicaStore store;
     private final DotGenerator dots;
+    private final RecentMerges recentMerges;
 
-    RemovalWriter(ReplicaStore store, DotGenerator dots) {
+    RemovalWriter(ReplicaStore store, DotGenerator dots, RecentMerges recentMerges) {
         this.store = store;
         this.dots = dots;
+        this.recentMerges = recentMerges;
     }
 
     /**
@@ -42,8 +44,11 @@ final class RemovalWriter {
         DotSet newSeen = store.seen().add(dot);
         WriteBatch batch = new WriteBatch();
         store.log().add(dot, key, batch);
-        store.store(key, stored, stored.fill(store.seen()).delete(context, dot), newSeen, batch);
+        Record filled = stored.fill(store.seen());
+        Record next = filled.delete(context, dot);
+        store.store(key, stored, next, newSeen, batch);
         store.commit(batch, newSeen, List.of(new ByteKey(key)));
+        recentMerges.rememberWrite(key, filled, context, next);
         dots.markIssued();
         DotSet history = context.add(dot);
         return new LocalWriteResult(dot, new RecordExcerpt(new Record(List.of(), history), DotSet.empty()), history);

@@ -76,14 +76,14 @@ public final class Replica implements SyncScheduler.Participant {
         this.dots = new DotGenerator(id, actor);
         this.store = new ReplicaStore(id, bucket, storage, bugs);
         this.healthTracker = store.healthTracker();
-        this.keyWriter = new KeyWriter(bucket, store, dots, bugs);
-        this.removalWriter = new RemovalWriter(store, dots);
-        this.touchWriter = new TouchWriter(bucket, store, dots, bugs);
+        RecentMerges recentMerges = new RecentMerges();
+        store.onRollback(recentMerges::clear);
+        this.keyWriter = new KeyWriter(bucket, store, dots, recentMerges, bugs);
+        this.removalWriter = new RemovalWriter(store, dots, recentMerges);
+        this.touchWriter = new TouchWriter(bucket, store, dots, recentMerges, bugs);
         this.counterWriter = new CounterWriter(store, dots, bugs);
         this.batchWriter = new BatchWriter(store, dots);
         this.steps = new StepRunner(store, dots);
-        RecentMerges recentMerges = new RecentMerges();
-        store.onRollback(recentMerges::clear);
         UnsettledStreams unsettled =
                 new UnsettledStreams(id, storage, store.records().rangeContexts());
         this.merger = new RecordMerger(store, dots, recentMerges, unsettled, bugs);

@@ -23,12 +23,19 @@ final class TouchWriter {
     private final BucketDefinition bucket;
     private final ReplicaStore store;
     private final DotGenerator dots;
+    private final RecentMerges recentMerges;
     private final PlantedBugs bugs;
 
-    TouchWriter(BucketDefinition bucket, ReplicaStore store, DotGenerator dots, PlantedBugs bugs) {
+    TouchWriter(
+            BucketDefinition bucket,
+            ReplicaStore store,
+            DotGenerator dots,
+            RecentMerges recentMerges,
+            PlantedBugs bugs) {
         this.bucket = bucket;
         this.store = store;
         this.dots = dots;
+        this.recentMerges = recentMerges;
         this.bugs = bugs;
     }
 
@@ -53,6 +60,7 @@ final class TouchWriter {
         Record next = filled.put(context, dot, touched.get().value(), timestamp, write.expiry());
         DotSet newSeen = store.seen().add(dot);
         Record stripped = store.commit(key, stored, next, dot, newSeen);
+        recentMerges.rememberWrite(key, filled, context, next);
         dots.markIssued();
         return Optional.of(new LocalWriteResult(dot, new RecordExcerpt(stripped, newSeen.bases()), context.add(dot)));
     }

@@ -44,6 +44,21 @@ class RemovalWriterTest {
     }
 
     @Test
+    void a_delete_overtaken_by_the_context_of_a_local_write_is_given_the_earlier_siblings() {
+        Replica local = open(1, Conflicts.SIBLINGS);
+        Dot old = put(local, "old").dot();
+        LocalWriteResult delete = open(2, Conflicts.SIBLINGS).write(KEY, Mutation.delete(), 2);
+        Dot later = local.write(KEY, Mutation.put(bytes("later"), delete.history(), 0), 3)
+                .dot();
+
+        RecordExcerpt concurrent = local.receive(incoming(delete)).concurrent();
+
+        assertThat(concurrent).isNotNull();
+        assertThat(concurrent.record().siblingDots()).isEqualTo(DotSet.of(old));
+        assertThat(concurrent.filled().history().contains(later)).isFalse();
+    }
+
+    @Test
     void a_delete_overtaken_by_repair_is_given_the_earlier_siblings_but_not_later_writes() {
         Replica local = open(1, Conflicts.SIBLINGS);
         Dot old = put(local, "old").dot();
