@@ -202,6 +202,7 @@ final class SimulationRun {
                     && registerClients.check(convergence::isLossAccepted)
                     && batchingClients.readAfterHealing()
                     && appendingClients.appendAfterHealing()
+                    && countingClients.addAfterHealing()
                     && resizeReader.run(convergence.values())
                     && restart()) {
                 convergence.settle("after the restart");
