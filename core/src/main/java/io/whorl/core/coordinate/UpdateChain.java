@@ -13,7 +13,8 @@ import java.util.List;
  * continue a subtotal. A put or delete that is concurrent with a chain removes the chain's latest result. The order is
  * then: the whole chain, and after it that put or delete.
  *
- * <p>Values are identified by their timestamps, which a touch keeps.
+ * <p>Values are identified by their timestamps, which a touch keeps. A concurrent put can have the same timestamp as a
+ * result, if both follow a value from a clock that is ahead. Those two are told apart by their dots.
  */
 final class UpdateChain {
     private final Record origin;
@@ -26,11 +27,15 @@ final class UpdateChain {
     private long rootTimestamp;
 
     private long latest;
+    private Dot latestDot;
     private long extendedAt;
     private boolean isLocal;
 
     /** The concurrent writes whose own messages have arrived since the latest result, and have shown their kind. */
     private DotSet examined = DotSet.empty();
+
+    /** The concurrent puts that have the timestamp of the latest result. */
+    private DotSet tiedPuts = DotSet.empty();
 
     /** The siblings of a counter after the latest add. */
     private List<Sibling> subtotals = List.of();
@@ -60,6 +65,8 @@ final class UpdateChain {
 
     void extend(Sibling result, List<Sibling> counter, boolean local, long now) {
         latest = result.timestamp();
+        latestDot = result.dot();
+        tiedPuts = DotSet.empty();
         subtotals = counter;
         isLocal |= local;
         extendedAt = now;
@@ -76,16 +83,30 @@ final class UpdateChain {
         return now - extendedAt < UpdateFences.MAX_FENCE_NANOS;
     }
 
-    /** Returns the latest result among the values, or null. */
+    /** Returns the latest result among the values, or else a touch's copy of it, or null. */
     Sibling latestOf(List<Sibling> values) {
+        Sibling copy = null;
         for (int i = 0; i < values.size(); i++) {
             Sibling value = values.get(i);
-            if (value.timestamp() == latest
-                    && (subtotals.isEmpty() || value.dot().actor().equals(first.actor()))) {
+            if (value.dot().equals(latestDot)) {
                 return value;
             }
+            if (copy == null && value.timestamp() == latest && subtotals.isEmpty() && !isTiedPut(value)) {
+                copy = value;
+            }
         }
-        return null;
+        return copy;
+    }
+
+    /** Records the value of a put whose own message has arrived. */
+    void onPut(Sibling value) {
+        if (value.timestamp() == latest) {
+            tiedPuts = tiedPuts.add(value.dot());
+        }
+    }
+
+    boolean isTiedPut(Sibling value) {
+        return tiedPuts.contains(value.dot());
     }
 
     /** @param reported what the replica held when it learned of the delete, as far as it remembers */

@@ -173,7 +173,14 @@ public final class UpdateFences {
 
     private boolean isFenced(HashedKey key, List<Sibling> values) {
         ValueFence fence = activeFence(key);
-        return fence != null && values.stream().anyMatch(value -> fence.values.hasTimestamp(value.timestamp()));
+        if (fence == null) {
+            return false;
+        }
+        UpdateChain chain = chains.get(key);
+        return values.stream()
+                .anyMatch(value -> chain != null && chain.isTiedPut(value)
+                        ? fence.values.has(value.dot())
+                        : fence.values.hasTimestamp(value.timestamp()));
     }
 
     private boolean hasUnexamined(RequestParameters params, UpdateChain chain, List<Sibling> values, DotSet siblings) {
@@ -412,8 +419,11 @@ public final class UpdateFences {
             return false;
         }
         Record record = put.record();
-        return record.onlyDot() != null
-                && ordersPuts(replica.bucket())
+        if (record.onlyDot() == null) {
+            return false;
+        }
+        chain.onPut(record.siblings().get(0));
+        return ordersPuts(replica.bucket())
                 && !(chain.isLocal() && shard.isInOtherZone(from))
                 && chain.precedesPut(record.siblings().get(0).timestamp(), record.history())
                 && replica.current(put.key()).has(record.onlyDot());

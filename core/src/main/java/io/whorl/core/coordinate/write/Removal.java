@@ -79,8 +79,10 @@ final class Removal extends WriteStep {
         for (Sibling value : report.record().siblings()) {
             if (report.dots().contains(value.dot())) {
                 RequestParameters params = write.params.withKey(report.key());
+                // The put itself may have the same timestamp.
+                DotSet spared = report.record().siblingDots().minus(report.dots());
                 RemovalTarget target =
-                        new RemovalTarget(report.dots(), Collections.singleton(value.timestamp()), DotSet.empty());
+                        new RemovalTarget(report.dots(), Collections.singleton(value.timestamp()), spared);
                 WriteResult none = new WriteResult(DotSet.empty(), 0);
                 write.followUp((replica, callback) ->
                                 new Removal(write, params, replica, target, value.dot(), none, callback))

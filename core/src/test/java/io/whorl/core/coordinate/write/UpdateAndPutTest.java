@@ -10,10 +10,12 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests updates that race with a put. */
@@ -40,6 +42,24 @@ class UpdateAndPutTest extends KeyRaceFixture {
         release(List.of(update));
 
         assertValues("lamp");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, false", "2, false", "1, true", "2, true"})
+    void a_put_with_the_same_timestamp_is_not_taken_for_the_result(int coordinator, boolean expires) {
+        startEmpty(expires ? BucketOptions.builder().expireAfter(Duration.ofDays(1)) : BucketOptions.builder());
+        // Both writes get the timestamp that follows that of the value from this clock.
+        WorldNode ahead = replicas.get(3 - coordinator);
+        ahead.clockOffset = Duration.ofHours(1).toMillis();
+        world.run(3_000);
+        ahead.put(bucket, KEY, "book");
+        world.run(100);
+
+        release(List.of(updateThatMisses(() -> replicas.get(coordinator).write(bucket, KEY, PUT, 0))));
+
+        assertValues("lamp");
+        release(List.of(update("lamp+pen", read(first, 2))));
+        assertValues("lamp+pen");
     }
 
     @Test
