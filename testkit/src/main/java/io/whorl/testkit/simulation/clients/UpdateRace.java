@@ -1,5 +1,6 @@
 package io.whorl.testkit.simulation.clients;
 
+import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.version.DotSet;
@@ -48,7 +49,10 @@ final class UpdateRace {
 
     void begin(SimulatedHost host, long latency) {
         original = calls.write(host, Mutation.put(bytes("original"), 0), true);
-        puts = random.chance(0.3) && original.timeout > REMOVAL_LATENCIES * latency;
+        BucketOptions bucket = original.bucket.options();
+        boolean quorumsOverlap =
+                bucket.writeQuorum() + Math.min(bucket.readQuorum(), bucket.writeQuorum()) > bucket.replicas();
+        puts = random.chance(0.3) && quorumsOverlap && original.timeout > REMOVAL_LATENCIES * latency;
         calls.await(List.of(original), () -> race(WINDOW_LATENCIES * latency + 1));
     }
 
