@@ -231,7 +231,16 @@ public final class MessageGenerator {
             () -> new RegisterWriterRequest(
                     number(), replica(), RegisterOperationType.REPLACE, bytes(), positive(), 7, bytes(), positive()),
             () -> new RegisterWriterRequest(
-                    number(), replica(), RegisterOperationType.REMOVE, bytes(), positive(), -7, null, positive()),
+                    number(),
+                    replica(),
+                    RegisterOperationType.REMOVE,
+                    bytes(),
+                    positive(),
+                    -7,
+                    null,
+                    positive(),
+                    RegisterAttributes.NONE,
+                    flag()),
             () -> new RegisterWriterRequest(
                     number(),
                     replica(),
