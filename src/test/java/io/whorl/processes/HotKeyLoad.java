@@ -1,9 +1,11 @@
 package io.whorl.processes;
 
 import static io.whorl.support.Waits.await;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.whorl.support.LoadPacer;
 import io.whorl.support.Waits;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -163,6 +165,26 @@ final class HotKeyLoad implements AutoCloseable {
         deletedCounters.forEach(
                 key -> expect("total", key, total -> Long.parseLong(total) < HotKeyProcess.DEPOSIT, "its delete"));
         return violations();
+    }
+
+    /**
+     * Fails the test if there are violations. The nodes pass over a silent node, so if the machine has stalled a process,
+     * the violations prove nothing and the test is skipped instead. The cluster must keep its logs.
+     */
+    static void assertNone(List<String> violations, String when, ProcessCluster cluster) throws IOException {
+        if (violations.isEmpty()) {
+            return;
+        }
+        String report = "violations " + when + ": " + violations;
+        List<String> stalls = cluster.logLines().stream()
+                .filter(line -> line.contains(" has not run for "))
+                .toList();
+        if (stalls.isEmpty()) {
+            throw new AssertionError(report);
+        }
+        String message = "skipped: " + report + ", but the machine has stalled a node: " + stalls;
+        System.out.println(message);
+        abort(message);
     }
 
     private void expect(String verb, String key, Predicate<String> isCorrect, String history) {

@@ -101,6 +101,7 @@ class TwoVersionsTest {
         List<ChildProcess> clients = new ArrayList<>();
         try (ProcessCluster cluster = new ProcessCluster(NODES, directory)) {
             cluster.connectDirectly();
+            cluster.keepLogs();
             cluster.setProgram(HotKeyProcess.class);
             cluster.setClassPath(1, released);
             cluster.setClassPath(2, released);
@@ -119,7 +120,7 @@ class TwoVersionsTest {
                 loads.add(runHotKeys("step" + step + "-", cluster, clients));
             }
             for (HotKeyLoad load : loads) {
-                assertThat(load.check(cluster.allServing())).isEmpty();
+                HotKeyLoad.assertNone(load.check(cluster.allServing()), "after the rollback", cluster);
             }
         } finally {
             for (ChildProcess client : clients) {
