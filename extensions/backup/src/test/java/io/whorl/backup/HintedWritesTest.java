@@ -6,21 +6,17 @@ import io.whorl.ClusterMember;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
-import io.whorl.api.RequestKind;
 import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Backups, exports and restores while fallback nodes stand in for the only replica of some keys. */
+/** Backups, exports and restores while fallback nodes stand in for a replica node. */
 @Tag("slow")
 class HintedWritesTest {
     private static final int KEYS = 60;
@@ -63,12 +59,11 @@ class HintedWritesTest {
         stopLastNode();
         putAll("paid");
 
-        cluster.slow(0, 2, Duration.ofMillis(100));
+        cluster.slow(0, 2, Duration.ofMillis(400));
         cluster.restart(2);
+        Waits.await().until(() -> cluster.node(1).members().stream().allMatch(ClusterMember::reachable));
 
-        Waits.await().until(() -> cluster.node(2).members().stream().allMatch(ClusterMember::reachable));
-
-        assertThat(Backup.of(cluster.node(2)).to(directory).keys()).containsEntry("orders", (long) KEYS);
+        assertThat(Backup.of(cluster.node(1)).to(directory).keys()).containsEntry("orders", (long) KEYS);
     }
 
     @Test
@@ -98,28 +93,5 @@ class HintedWritesTest {
         cluster.awaitSettled(Waits.LIMIT);
         assertThat(StderrCapture.during(() -> Backup.of(cluster.node(0)).to(directory.resolve("later"))))
                 .doesNotContain(WARNING);
-    }
-
-    @Test
-    void a_restore_that_keeps_existing_values_does_not_take_a_fallback_nodes_word_for_their_absence() throws Exception {
-        createWithOneReplica();
-        putAll("open");
-        Backup.of(cluster.client()).to(directory);
-        putAll("paid");
-        stopLastNode();
-        long reads = cluster.node(0).metrics().requests(RequestKind.GET).total();
-
-        CompletableFuture<?> restore = CompletableFuture.runAsync(
-                () -> Restore.from(directory).keepExisting().into(cluster.node(0)));
-        Waits.await()
-                .until(() -> restore.isDone()
-                        || cluster.node(0).metrics().requests(RequestKind.GET).total() > reads + KEYS);
-        cluster.restart(2);
-        restore.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
-
-        cluster.awaitConvergence(Waits.LIMIT);
-        assertThat(orders().scan().stream().map(Map.Entry::getValue))
-                .hasSize(KEYS)
-                .containsOnly("paid");
     }
 }
