@@ -12,6 +12,7 @@ import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
+import io.whorl.WhorlBuilder;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
@@ -282,10 +283,9 @@ class StoredByReleaseTest {
 
     private void open(boolean hasZones) {
         for (int i = 0; i < NODES; i++) {
-            nodes.add(Whorl.builder()
-                    .clusterName("released")
+            WhorlBuilder builder = hasZones ? Whorl.builder().zone("zone" + i) : Whorl.builder();
+            nodes.add(builder.clusterName("released")
                     .listen("127.0.0.1", 0)
-                    .zone(hasZones ? "zone" + i : "")
                     .contactPoints(nodes.stream().map(Whorl::address).toArray(String[]::new))
                     .requestTimeout(Duration.ofSeconds(30))
                     .dataDirectory(directory.resolve("node-" + i))

@@ -323,6 +323,8 @@ public enum PlantedBug {
     DISCONNECT_MEANS_NOT_APPLIED,
     /** A mirror saves its position although the spare may not have synced the writes before it. */
     MIRROR_WRITES_UNSYNCED,
+    /** A mirror takes whatever the spare has for its own writes. */
+    MIRROR_IGNORES_LEDGER,
     /** A lane or a client queues as many requests under sustained overload as it does in a burst. */
     OVERLOAD_QUEUED_LIKE_BURST,
     /** A client sends every request at once, however long its earlier ones wait in the connection. */
