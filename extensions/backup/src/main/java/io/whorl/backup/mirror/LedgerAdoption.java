@@ -59,9 +59,7 @@ final class LedgerAdoption {
     /** Fills an empty ledger, given the older mirror's checkpoint. */
     void run(MirrorCheckpoint older) {
         BiPredicate<byte[], Dot> delivered = session.retry(() -> fromSource(() -> deliveredBefore(older.token())));
-        forEachGroup(
-                after -> fromSource(() -> source.page(after)),
-                group -> adoptUnchanged(group, delivered, !older.needsComparison()));
+        forEachGroup(after -> fromSource(() -> source.page(after)), group -> adoptUnchanged(group, delivered, older));
         changedKey.ifPresentOrElse(ledger::block, () -> forEachGroup(spare::page, this::adoptOutdated));
     }
 
@@ -90,8 +88,7 @@ final class LedgerAdoption {
         } while (next.isPresent());
     }
 
-    /** @param wasEqual whether the older mirror knew of no difference that it had yet to repair */
-    private void adoptUnchanged(List<KeyCopy> ofSource, BiPredicate<byte[], Dot> delivered, boolean wasEqual) {
+    private void adoptUnchanged(List<KeyCopy> ofSource, BiPredicate<byte[], Dot> delivered, MirrorCheckpoint older) {
         List<InspectedKey> adopted = new ArrayList<>();
         for (InspectedKey key : writer.inspect(ofSource)) {
             KeyCopy copy = key.wanted();
@@ -102,10 +99,12 @@ final class LedgerAdoption {
             LedgerEntry expected = writer.entryOf(copy, DotSet.empty());
             if (writer.losesNothing(key)) {
                 adopted.add(key);
-                mirroredUntil = Math.max(
-                        mirroredUntil, isUnchanged ? key.found().latest().timestamp() : 0);
+                // An application may have repeated a write that the mirror had not reached. Only a position shows that.
+                if (isUnchanged || older.token().isEmpty()) {
+                    mirroredUntil = Math.max(mirroredUntil, key.found().latest().timestamp());
+                }
             } else if (isUnchanged
-                    && wasEqual
+                    && !older.needsComparison()
                     && !key.found().marks().containsAll(expected.marks())
                     && !writer.isExplained(expected, key.found())) {
                 // An additional sibling proves nothing, because the source may have deleted it.
