@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * <p>Silence is measured in the delays of this round's own timers, so a pause of this node counts against no peer.
  */
 final class ClaimRound implements InFlightRequest {
-    /** A claim that has no response after this time is sent again, and its receiver is probed. */
+    /** A claim that has no response after this time is sent again. */
     private static final long RESEND_NANOS = 200_000_000L;
 
     /** A peer that sends other messages, but no response, is passed over after this time. It may not hear this node. */
@@ -54,7 +54,6 @@ final class ClaimRound implements InFlightRequest {
         long respondedAt;
         long sendAt;
         boolean wasAsked;
-        boolean isProbed;
     }
 
     ClaimRound(ShardContext shard, CoordinatorRole role, OrderScope scope, long fingerprint, long ticket) {
@@ -127,11 +126,10 @@ final class ClaimRound implements InFlightRequest {
         PeerHealth peers = shard.peers();
         long unansweredNanos = waitedNanos - peer.respondedAt - peers.distanceNanos(node);
         boolean isSilent = unansweredNanos >= MAX_UNANSWERED_NANOS
-                || (unansweredNanos >= ReachabilityChecks.TIMEOUT_NANOS && peers.hasBeenSilentSinceTimeout(node));
-        if (isSilent || (unansweredNanos >= RESEND_NANOS && !peer.isProbed)) {
-            // After the second of these calls, the claims of other replicas pass over the node at once.
+                || Math.min(unansweredNanos, peers.silenceNanos(node)) >= ReachabilityChecks.TIMEOUT_NANOS;
+        if (isSilent) {
+            // The claims of other replicas then pass over the node at once.
             peers.onTimeout(node, shard.now() - unansweredNanos);
-            peer.isProbed = true;
         }
         return isSilent;
     }
@@ -150,7 +148,6 @@ final class ClaimRound implements InFlightRequest {
         } else {
             peer.respondedAt = waitedNanos;
             peer.sendAt = waitedNanos;
-            peer.isProbed = false;
         }
     }
 

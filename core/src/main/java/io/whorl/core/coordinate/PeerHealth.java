@@ -27,7 +27,11 @@ public final class PeerHealth {
 
     /** Records that a message has arrived from the peer. */
     public void onMessage(NodeId peer) {
-        silentPeers.onMessage(peer);
+        silentPeers.onMessage(peer, lane.nanoTime());
+    }
+
+    void onDisconnected(NodeId peer) {
+        silentPeers.onDisconnected(peer);
     }
 
     /** Takes a latency sample if the response belongs to a request that is being timed. */
@@ -78,9 +82,9 @@ public final class PeerHealth {
         return isUnresponsive(peer) && network.isQuiet(peer, QUIET_NANOS);
     }
 
-    /** Returns true if the peer has sent this lane nothing since a request to it timed out. */
-    boolean hasBeenSilentSinceTimeout(NodeId peer) {
-        return silentPeers.isSilent(peer);
+    /** Returns the time since the peer's last message to this lane. */
+    public long silenceNanos(NodeId peer) {
+        return silentPeers.silenceNanos(peer, lane.nanoTime());
     }
 
     /**

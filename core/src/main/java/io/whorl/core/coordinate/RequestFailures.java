@@ -221,6 +221,17 @@ public final class RequestFailures {
                 : Failure.of(FailureType.STORAGE_FULL, Outcome.NOT_APPLIED, cause.message());
     }
 
+    /** A delete has its quorum, but not the report of a node that may have coordinated concurrent writes. */
+    public static Failure unconfirmedByCoordinator(int acknowledged, int required) {
+        return new GeneralFailure(
+                FailureType.TIMED_OUT,
+                Outcome.UNKNOWN,
+                acknowledged,
+                required,
+                "the write is stored, but a slow replica node has not confirmed it in time, so a concurrent update"
+                        + " or add may outlive it. Retry the write");
+    }
+
     /** The first step of a write has been acknowledged, but its second step could not be stored. */
     public static Failure unfinished(int required, String subject, String reason) {
         return new GeneralFailure(

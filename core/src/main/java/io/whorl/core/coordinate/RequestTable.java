@@ -102,6 +102,7 @@ public final class RequestTable {
 
     /** Notifies every request that the peer will not respond to anything sent to it so far. */
     public void onDisconnected(NodeId peer) {
+        peers.onDisconnected(peer);
         forEach(request -> request.onDisconnected(peer));
     }
 

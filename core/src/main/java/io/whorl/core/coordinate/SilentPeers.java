@@ -1,6 +1,7 @@
 package io.whorl.core.coordinate;
 
 import io.whorl.core.ring.NodeId;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -18,13 +19,28 @@ final class SilentPeers {
 
     private final Map<NodeId, SilentPeriod> silent = new TreeMap<>();
 
+    /** Each time is in an array of one element, so that a message allocates nothing. */
+    private final Map<NodeId, long[]> lastMessageAt = new LinkedHashMap<>();
+
     /**
-     * @param since when the first unanswered request was sent
+     * @param since when the first unanswered request was sent, or the peer's last message if that was later
      * @param lastTimeout when a request last timed out
      */
     private record SilentPeriod(long since, long lastTimeout) {}
 
-    void onMessage(NodeId peer) {
+    /** Returns the time since the peer's last message to this lane. */
+    long silenceNanos(NodeId peer, long now) {
+        long[] last = lastMessageAt.get(peer);
+        return last == null ? Long.MAX_VALUE : now - last[0];
+    }
+
+    /** Forgets when a peer has last sent a message, so that nodes which have left take no memory. */
+    void onDisconnected(NodeId peer) {
+        lastMessageAt.remove(peer);
+    }
+
+    void onMessage(NodeId peer, long now) {
+        lastMessageAt.computeIfAbsent(peer, first -> new long[1])[0] = now;
         if (!silent.isEmpty()) {
             silent.remove(peer);
         }
@@ -34,7 +50,9 @@ final class SilentPeers {
     void onTimeout(NodeId peer, long sentAt, long now) {
         SilentPeriod previous = silent.get(peer);
         boolean continues = previous != null && sentAt - previous.lastTimeout < RECENT_TIMEOUT_NANOS;
-        silent.put(peer, new SilentPeriod(continues ? previous.since : sentAt, now));
+        // An overloaded peer lets some requests time out while it responds to others.
+        long since = now - Math.min(now - sentAt, silenceNanos(peer, now));
+        silent.put(peer, new SilentPeriod(continues ? previous.since : since, now));
     }
 
     boolean isSilent(NodeId peer) {

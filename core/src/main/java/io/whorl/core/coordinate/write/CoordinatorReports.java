@@ -8,6 +8,7 @@ import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.core.quorum.SlotTally;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -17,15 +18,15 @@ import java.util.List;
 final class CoordinatorReports {
     private CoordinatorReports() {}
 
-    /** Returns the first such node that has not responded, or null. */
-    static NodeId firstAwaited(ShardContext shard, RequestParameters params, SlotTally tally) {
-        List<NodeId> readers = params.slots(shard).readers();
-        for (int i = 0; i < readers.size(); i++) {
-            if (tally.isOutstanding(readers.get(i)) && isExpectedFrom(shard, params, readers.get(i))) {
-                return readers.get(i);
+    /** Returns those of these nodes that have not responded. */
+    static List<NodeId> awaited(ShardContext shard, RequestParameters params, SlotTally tally) {
+        List<NodeId> awaited = new ArrayList<>(0);
+        for (NodeId node : params.slots(shard).readers()) {
+            if (tally.isOutstanding(node) && isExpectedFrom(shard, params, node)) {
+                awaited.add(node);
             }
         }
-        return null;
+        return awaited;
     }
 
     /** If write quorums do not overlap, no report is expected: a write then removes only what it happens to meet. */

@@ -111,10 +111,9 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
 
     private Lane.Timer overdueTimer;
     private boolean fallbackWasOverdue;
-    private Lane.Timer reportTimer;
 
-    /** When the wait for {@link CoordinatorReports} began. It begins again whenever such a node says that it is overloaded. */
-    private long reportsAskedAt;
+    /** Null until the write has to wait for a report. */
+    private ReportWait reportWait;
 
     /** Whether a report that arrives after the quorum is still acted on. */
     private boolean acceptsLateReports;
@@ -143,7 +142,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         this.completion = new RequestCompletion<>(shard, callback);
         this.startedAt = shard.now();
         this.writeStartedAt = startedAt;
-        this.reportsAskedAt = startedAt;
+
         this.plan = new WritePlan(shard, params, mode);
         this.tally = plan.newTally();
     }
@@ -374,7 +373,6 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             cancelOverdueTimer();
 
         } else if (rejection.reason() == RejectionReason.OVERLOADED && mayRetry(from)) {
-            reportsAskedAt = localWrite.deletesAll() && expectsReportFrom(from) ? shard.now() : reportsAskedAt;
             retryLater(from);
             sendToFallbacks();
             decide();
@@ -408,7 +406,8 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             return false;
         }
         return phase == ReplicationPhase.STORING
-                || (shard.now() - reportsAskedAt < UpdateFences.MAX_FENCE_NANOS
+                || (reportWait != null && !completion.isCallerNotified())
+                || (shard.now() - startedAt < UpdateFences.MAX_FENCE_NANOS
                         && plan.slots().readers().stream()
                                 .anyMatch(node -> tally.isOutstanding(node)
                                         && shard.peers().mayBeServing(node)));
@@ -561,7 +560,6 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
                         tally.required(), "the write", "the replicas of the partition changed meanwhile"));
             }
         } else if (verdict == QuorumVerdict.SATISFIED && !awaitsUpdateCoordinator()) {
-            cancelReportTimer();
             onQuorum();
         } else if (verdict == QuorumVerdict.IMPOSSIBLE && phase != ReplicationPhase.AWAITING_EPOCH) {
             completion.fail(plan.quorumFailure(tally, lastRejection));
@@ -586,9 +584,8 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
 
     /**
      * Returns true if the caller still has to wait for {@link CoordinatorReports}. A delete always does, because a result that
-     * it has missed looks like a new value. It also waits for a node that is overdue, because a slow node still applies
-     * updates. A put waits only if it has met a concurrent write, or could not act on a late report. The wait for a silent
-     * node never fails the write, because it ends within half of the remaining time.
+     * it has missed looks like a new value. A put waits only if it has met a concurrent write, or could not act on a late
+     * report.
      */
     private boolean awaitsUpdateCoordinator() {
         boolean isDelete = localWrite.deletesAll();
@@ -598,26 +595,28 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             return false;
         }
         sendToReturnedNodes();
-        NodeId awaited = CoordinatorReports.firstAwaited(shard, params, tally);
-        if (awaited == null) {
-            return false;
+        for (NodeId node : CoordinatorReports.awaited(shard, params, tally)) {
+            if (isDelete
+                    ? reportWait().continuesForDelete(node, params.deadlineNanos())
+                    : reportWait().continuesForPut(node, overdueNanos(List.of(node)))) {
+                if (reportWait.tryResend()) {
+                    shard.send(node, replicateMessage());
+                }
+                return true;
+            }
         }
-        long maxNanos = isDelete ? (params.deadlineNanos() - reportsAskedAt) / 2 : overdueNanos(List.of(awaited));
-        long remainingNanos = reportsAskedAt + Math.min(maxNanos, UpdateFences.MAX_FENCE_NANOS) - shard.now();
-        if (remainingNanos <= 0) {
-            // If the node is cut off, it then counts as unresponsive, and later writes do not wait for it.
-            shard.peers().onTimeout(awaited, reportsAskedAt);
-        } else if (reportTimer == null) {
-            reportTimer = shard.schedule(remainingNanos, this::onReportTimer);
-        }
-        return remainingNanos > 0;
+        return false;
     }
 
-    private void onReportTimer() {
-        reportTimer = null;
-        if (phase != ReplicationPhase.FINISHED) {
-            decide();
+    private ReportWait reportWait() {
+        if (reportWait == null) {
+            reportWait = new ReportWait(shard, startedAt, () -> {
+                if (phase != ReplicationPhase.FINISHED) {
+                    decide();
+                }
+            });
         }
+        return reportWait;
     }
 
     private boolean expectsReportFrom(NodeId node) {
@@ -628,22 +627,21 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     }
 
     private boolean awaitsLateReport() {
-        return mayActOnLateReport() && CoordinatorReports.firstAwaited(shard, params, tally) != null;
+        return mayActOnLateReport()
+                && !CoordinatorReports.awaited(shard, params, tally).isEmpty();
     }
 
-    /** A later report may come from across a network partition, where updates could not read this write. */
+    /** A much later report may come from across a network partition, where updates have read only fallback nodes. */
     private boolean mayActOnLateReport() {
-        return acceptsLateReports && shard.now() - startedAt < UpdateFences.MAX_FENCE_NANOS;
-    }
-
-    private void cancelReportTimer() {
-        if (reportTimer != null) {
-            reportTimer.cancel();
-            reportTimer = null;
-        }
+        return acceptsLateReports
+                && (shard.now() - startedAt < UpdateFences.MAX_FENCE_NANOS
+                        || params.keySlots(shard).fallbacks().isEmpty());
     }
 
     private void onQuorum() {
+        if (reportWait != null) {
+            reportWait.cancel();
+        }
         if (tally.reliesOnFallbacks()) {
             shard.meters().add(Counter.WRITES_WITH_FALLBACKS);
         }
@@ -660,7 +658,10 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     @Override
     public void onDeadline() {
         finish(true);
-        completion.fail(plan.timeoutFailure(tally));
+        completion.fail(
+                reportWait == null
+                        ? plan.timeoutFailure(tally)
+                        : RequestFailures.unconfirmedByCoordinator(tally.acknowledged(), tally.required()));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
@@ -37,5 +38,26 @@ class AddAndDeleteTest extends KeyRaceFixture {
         release(List.of(before, delete, add(adder, 1, ordered)));
 
         assertThat(Subtotal.total(read(second, 3).siblings())).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_delete_whose_second_step_outlasts_the_fence_still_removes_the_old_total(boolean lastAddReads) {
+        startEmpty(BucketOptions.builder().counters());
+        release(List.of(add(third, 1_000, false)));
+        world.holds = message -> (message.from() == third && isWrite(message)) || isRemoval(message);
+        add(third, 10, false);
+        world.until(() -> world.held.size() == 2);
+        RecordingCallback<WriteResult> delete = second.write(bucket, KEY, Mutation.delete(), 0);
+        world.run(1_100);
+        world.holds = KeyRaceFixture::isRemoval;
+        await(add(third, 1, false));
+        world.loses = message -> !lastAddReads && message.is(ReplicaMessage.Read.class);
+        await(add(third, 1, false));
+        world.loses = message -> false;
+
+        release(List.of(delete));
+
+        assertThat(Subtotal.total(read(second, 3).siblings())).isLessThanOrEqualTo(2);
     }
 }

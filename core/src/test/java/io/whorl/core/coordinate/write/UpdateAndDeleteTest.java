@@ -9,11 +9,14 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.ring.KeyHash;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld.SentMessage;
 import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.DotSet;
 import java.util.List;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -129,6 +132,30 @@ class UpdateAndDeleteTest extends KeyRaceFixture {
         release(List.of(delete, await(update("lamp+pen", seen))));
 
         assertValues();
+    }
+
+    @Test
+    void a_delete_waits_for_a_first_replica_that_is_slow_but_responds() {
+        start(BucketOptions.builder());
+        RecordingCallback<WriteResult> update = updateInFlight();
+        RecordingCallback<WriteResult> delete = second.write(bucket, KEY, DELETE, 0);
+
+        for (int i = 0; i < 10; i++) {
+            world.run(200);
+            await(second.read(bucket, keyOfSamePartition(), 3));
+        }
+        release(List.of(update, delete));
+
+        assertValues();
+    }
+
+    private String keyOfSamePartition() {
+        int partitions = first.node.state().orElseThrow().ring().partitions();
+        ToIntFunction<String> partitionOf = key -> KeyHash.partition(KeyHash.of(WorldNode.bytes(key)), partitions);
+        return Stream.iterate("other", key -> key + "+")
+                .filter(key -> partitionOf.applyAsInt(key) == partitionOf.applyAsInt(KEY))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test

@@ -1,0 +1,66 @@
+package io.whorl.core.coordinate.write;
+
+import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.coordinate.UpdateFences;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Lane;
+
+/** Limits how long a write that has its quorum waits for {@link CoordinatorReports}. Most puts never need one. */
+final class ReportWait {
+    private final ShardContext shard;
+    private final long startedAt;
+    private final Runnable recheck;
+
+    private long sentAt;
+    private Lane.Timer timer;
+
+    /** @param recheck runs when the wait may have ended */
+    ReportWait(ShardContext shard, long startedAt, Runnable recheck) {
+        this.shard = shard;
+        this.startedAt = startedAt;
+        this.sentAt = startedAt;
+        this.recheck = recheck;
+    }
+
+    /**
+     * Returns true if a delete still waits for the node. It passes over a silent or suspected node within half of its timeout.
+     * It rather times out than passes over a node that is only slow, because that node still applies updates.
+     */
+    boolean continuesForDelete(NodeId node, long deadlineNanos) {
+        long maxSilenceNanos = Math.min((deadlineNanos - startedAt) / 2, UpdateFences.MAX_FENCE_NANOS);
+        long silenceNanos = shard.peers().isUnresponsive(node)
+                ? Long.MAX_VALUE
+                : shard.peers().silenceNanos(node);
+        return continuesFor(node, maxSilenceNanos - Math.min(shard.now() - startedAt, silenceNanos));
+    }
+
+    /** Returns true if a put still waits for the node, which is overdue after the given time. */
+    boolean continuesForPut(NodeId node, long overdueNanos) {
+        return continuesFor(node, startedAt + Math.min(overdueNanos, UpdateFences.MAX_FENCE_NANOS) - shard.now());
+    }
+
+    private boolean continuesFor(NodeId node, long remainingNanos) {
+        cancel();
+        if (remainingNanos > 0) {
+            timer = shard.schedule(remainingNanos, recheck);
+        } else {
+            // If the node is cut off, it then counts as unresponsive, and later writes do not wait for it.
+            shard.peers().onTimeout(node, startedAt);
+        }
+        return remainingNanos > 0;
+    }
+
+    /** Returns true once a second. A full connection may have dropped the response. */
+    boolean tryResend() {
+        boolean isDue = shard.now() - sentAt >= UpdateFences.MAX_FENCE_NANOS;
+        sentAt = isDue ? shard.now() : sentAt;
+        return isDue;
+    }
+
+    void cancel() {
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+    }
+}
