@@ -65,7 +65,7 @@ public final class DrainProtocol {
 
     private volatile boolean draining;
     private volatile boolean hasDrained;
-    private long startedAt;
+    private long firstGoodbyeAt;
 
     private record SentGoodbye(long incarnation, long sentAt) {}
 
@@ -98,7 +98,6 @@ public final class DrainProtocol {
      */
     public void start(Runnable drained) {
         draining = true;
-        startedAt = context.ports().cluster().nanoTime();
         awaitingRelease.forEach((peer, incarnation) -> connections.markDraining(peer, incarnation, false));
         resign(0, drained);
     }
@@ -108,6 +107,7 @@ public final class DrainProtocol {
         Predicate<Shard> hasResigned = shard -> shard.context.roles().resign();
         testAllShards(hasResigned, done -> {
             if (done || context.hasEnded()) {
+                firstGoodbyeAt = context.ports().cluster().nanoTime();
                 poll(0, drained);
             } else {
                 retry(delayNanos, next -> resign(next, drained));
@@ -157,7 +157,7 @@ public final class DrainProtocol {
      * suspected peers after a short time, because waiting for them would be futile.
      */
     private boolean isReleased() {
-        boolean skipsSuspects = context.ports().cluster().nanoTime() - startedAt >= SUSPECT_WAIT_NANOS;
+        boolean skipsSuspects = context.ports().cluster().nanoTime() - firstGoodbyeAt >= SUSPECT_WAIT_NANOS;
         for (NodeId peer : connections.nodes()) {
             OptionalLong incarnation = connections.incarnation(peer);
             boolean responds = connections.supportsGoodbye(peer) && !(skipsSuspects && liveness.isSuspect(peer));

@@ -86,6 +86,7 @@ public final class ReadinessTracker {
 
     private void announce() {
         if (announced.compareAndSet(false, true)) {
+            outbox.onReady();
             context.listener().onReady(context.newestState());
         }
     }

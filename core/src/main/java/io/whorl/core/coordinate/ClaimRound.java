@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * <p>Silence is measured in the delays of this round's own timers, so a pause of this node counts against no peer.
  */
 final class ClaimRound implements InFlightRequest {
-    /** A claim that has no response after this time is sent again. */
+    /** A claim that has no response this long after it was due is sent again. */
     private static final long RESEND_NANOS = 200_000_000L;
 
     /** A peer that sends other messages, but no response, is passed over after this time. It may not hear this node. */
@@ -115,7 +115,7 @@ final class ClaimRound implements InFlightRequest {
             // A node that is passed over gets the claim too. It then stops as soon as it runs again.
             shard.send(node, claim);
             peer.wasAsked = true;
-            peer.sendAt = waitedNanos + RESEND_NANOS;
+            peer.sendAt = waitedNanos + RESEND_NANOS + peers.roundTripNanos(node);
         }
         boolean passesOver = !peers.mayBeServing(node) || isSilent(node, peer);
         hasPassedOver |= passesOver;
@@ -124,7 +124,7 @@ final class ClaimRound implements InFlightRequest {
 
     private boolean isSilent(NodeId node, AwaitedPeer peer) {
         PeerHealth peers = shard.peers();
-        long unansweredNanos = waitedNanos - peer.respondedAt - peers.distanceNanos(node);
+        long unansweredNanos = waitedNanos - peer.respondedAt - peers.roundTripNanos(node);
         boolean isSilent = unansweredNanos >= MAX_UNANSWERED_NANOS
                 || Math.min(unansweredNanos, peers.silenceNanos(node)) >= ReachabilityChecks.TIMEOUT_NANOS;
         if (isSilent) {

@@ -153,7 +153,7 @@ public final class CoordinatorRoles {
         for (int i = 0; i < candidates.size(); i++) {
             PeerArrival arrival = arrivals.get(candidates.get(i));
             if (arrival == null
-                    ? shard.peers().mayBeArriving(candidates.get(i))
+                    ? shard.peers().isArriving(candidates.get(i))
                     : arrival.nanos - since > 0 && arrival.epoch >= createdEpoch) {
                 return true;
             }

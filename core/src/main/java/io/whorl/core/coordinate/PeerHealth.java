@@ -97,7 +97,7 @@ public final class PeerHealth {
         }
         return network.isReachable(peer)
                 ? !network.isSuspected(peer) || !network.isQuiet(peer, QUIET_NANOS)
-                : network.mayBeArriving(peer);
+                : network.isArriving(peer);
     }
 
     /** See {@link PeerNetwork#isConnected}. */
@@ -105,9 +105,9 @@ public final class PeerHealth {
         return network.isConnected(peer);
     }
 
-    /** See {@link PeerNetwork#mayBeArriving}. */
-    public boolean mayBeArriving(NodeId peer) {
-        return network.mayBeArriving(peer);
+    /** See {@link PeerNetwork#isArriving}. */
+    public boolean isArriving(NodeId peer) {
+        return network.isArriving(peer);
     }
 
     /** See {@link PeerNetwork#handshakeEpoch}. */
@@ -126,7 +126,7 @@ public final class PeerHealth {
     }
 
     /** Returns the round-trip time of the last probe that the peer answered, or 0 if it has answered none. */
-    long roundTripNanos(NodeId peer) {
+    public long roundTripNanos(NodeId peer) {
         return network.roundTripNanos(peer);
     }
 

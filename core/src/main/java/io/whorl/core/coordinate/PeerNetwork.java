@@ -23,7 +23,7 @@ public interface PeerNetwork {
      * Returns true if the node is not reachable, but may be running: this node is still making its first connections, or the
      * node has just connected and is still marked dead.
      */
-    boolean mayBeArriving(NodeId node);
+    boolean isArriving(NodeId node);
 
     /** Returns the epoch that the node knew when it last connected, or 0. */
     long handshakeEpoch(NodeId node);

@@ -217,7 +217,8 @@ public record RequestParameters(
     /**
      * Lowers a quorum of two to one if there are two replicas, one of them is unreachable, and there is no fallback
      * node. This applies to sloppy requests only. It lets either node of a two-node cluster restart without stopping
-     * the other, even while a third node is still receiving its share of the data.
+     * the other, even while a third node is still receiving its share of the data. It does not apply while the two
+     * nodes are connecting, or both would serve alone for a moment.
      */
     private int effectiveQuorum(ShardContext shard, ReplicaSlots slots, int fullQuorum) {
         return fullQuorum == 2 && allowsSingleReplica && slots.readSlotCount() == 2 && isOnlyReplicaLeft(shard, slots)
@@ -229,7 +230,8 @@ public record RequestParameters(
         int reachable = countReachable(shard, slots);
         return reachable > 0
                 && reachable < slots.readers().size()
-                && fallbacks(shard).isEmpty();
+                && fallbacks(shard).isEmpty()
+                && slots.readers().stream().noneMatch(shard.peers()::isArriving);
     }
 
     private static int countReachable(ShardContext shard, ReplicaSlots slots) {

@@ -162,8 +162,7 @@ public final class UpdateFences {
     }
 
     private boolean isBeingDeleted(HashedKey key) {
-        OwnDelete delete = ownDeletes.get(key);
-        return delete != null && delete.endNanos - shard.now() > 0;
+        return ownDeletes.containsKey(key);
     }
 
     private ValueFence activeFence(HashedKey key) {
@@ -233,12 +232,17 @@ public final class UpdateFences {
         chainOf(params, before, continued, dots, result).extend(result, subtotals, params.isLocal(), shard.now());
     }
 
-    /** Returns the chain that a write continues or begins, given the values on which it builds and their dots. */
+    /**
+     * Returns the chain that a write continues or begins, given the values on which it builds and their dots. An
+     * add that begins a second subtotal continues the chain, because a later add merges the two.
+     */
     private UpdateChain chainOf(
             RequestParameters params, Record before, List<Sibling> values, DotSet dots, Sibling result) {
         HashedKey hashed = new HashedKey(params);
         UpdateChain chain = chains.get(hashed);
-        Sibling latest = chain == null ? null : chain.latestOf(values);
+        Sibling latest = chain == null
+                ? null
+                : chain.latestOf(params.bucket().options().counters() ? before.siblings() : values);
         if (latest == null) {
             chain = new UpdateChain(new Record(values, before.history()).withheld(), dots, result);
             chains.put(hashed, chain);
@@ -285,7 +289,6 @@ public final class UpdateFences {
     private final class OwnDelete implements Callback<WriteResult> {
         private final List<HashedKey> keys;
         private final Callback<WriteResult> callback;
-        private final long endNanos = shard.now() + MAX_FENCE_NANOS;
 
         OwnDelete(List<HashedKey> keys, Callback<WriteResult> callback) {
             this.keys = keys;
@@ -435,7 +438,10 @@ public final class UpdateFences {
         if (latest == null || !shard.peers().supportsWriteOrder(from)) {
             return null;
         }
-        addFence(new HashedKey(replica, key), new Record(List.of(latest), DotSet.empty()), timeoutNanos);
-        return new KeyedRecord(key, current.withheld(), DotSet.of(latest.dot()));
+        DotSet results = replica.bucket().options().counters()
+                ? current.siblingDots().only(latest.dot().actor()::equals)
+                : DotSet.of(latest.dot());
+        addFence(new HashedKey(replica, key), new Record(valuesOf(current, results), DotSet.empty()), timeoutNanos);
+        return new KeyedRecord(key, current.withheld(), results);
     }
 }

@@ -3,7 +3,6 @@ package io.whorl.core.runtime;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.coordinate.PeerNetwork;
-import io.whorl.core.coordinate.ReachabilityChecks;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RegisterMessage;
@@ -36,6 +35,7 @@ public final class Outbox implements PeerNetwork {
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong forwards = new AtomicLong();
     private volatile long asOf;
+    private volatile boolean isReady;
 
     public Outbox(NodeContext context, LivenessTable liveness, ConnectionTable connections) {
         this.context = context;
@@ -70,16 +70,6 @@ public final class Outbox implements PeerNetwork {
     }
 
     @Override
-    public boolean mayBeArriving(NodeId peer) {
-        // Another node may connect and forward a write before this node has begun to dial.
-        long since = context.ports().cluster().nanoTime() - ReachabilityChecks.TIMEOUT_NANOS;
-        return isArriving(peer)
-                || (!isReachable(peer)
-                        && isExpected(peer)
-                        && (startedAt - since > 0 || connections.hasConnectionSince(since)));
-    }
-
-    /** Returns true if this node is dialing the peer for the first time, or the peer has just connected but is marked dead. */
     public boolean isArriving(NodeId peer) {
         return !isReachable(peer)
                 && (connections.hasConnectionSince(
@@ -89,7 +79,14 @@ public final class Outbox implements PeerNetwork {
 
     private boolean isDialing(NodeId peer) {
         Optional<Transport> transport = context.ports().transport();
-        return isExpected(peer) && transport.isPresent() && transport.get().isConnecting(peer);
+        return isExpected(peer)
+                && transport.isPresent()
+                && (!isReady || transport.get().isConnecting(peer));
+    }
+
+    /** Records that the node has made its first connections, or has stopped waiting. Requests can arrive before that. */
+    public void onReady() {
+        isReady = true;
     }
 
     @Override

@@ -386,6 +386,8 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
                 valueSource = node;
             }
         } else {
+            // The node may have begun to close since the quorum was computed.
+            tally.requireAtMost(params.readQuorum(shard));
             replace(node);
         }
     }

@@ -169,7 +169,7 @@ public final class PriorRead implements Callback<Record> {
         return write.adds()
                 && !write.isOrderedAdd()
                 && (shard.roles().isResigning()
-                        || params.slots(shard).readers().stream().anyMatch(shard.peers()::mayBeArriving));
+                        || params.slots(shard).readers().stream().anyMatch(shard.peers()::isArriving));
     }
 
     /** What the origin has read does not count, because that may have been before the handover. */

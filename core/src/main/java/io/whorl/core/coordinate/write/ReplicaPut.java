@@ -47,6 +47,8 @@ import java.util.Optional;
  * <p>An add to a counter, a touch and some updates are preceded by a {@link PriorRead}.
  */
 public final class ReplicaPut extends WriteStep {
+    private static final String VALUE_MISSING = "the value has not reached the replicas yet";
+
     private final Mutation write;
     private final QuorumRecord read;
     private final long minTimestamp;
@@ -58,7 +60,7 @@ public final class ReplicaPut extends WriteStep {
      */
     private Optional<Record> conflict = Optional.empty();
 
-    /** Why the shard's {@link UpdateFences} reject the write; null if they do not. Nothing is written then. */
+    /** Why the write must be retried, as for {@link UpdateFences}; null if it need not. Nothing is written then. */
     private String fence;
 
     private Optional<LocalWriteResult> written = Optional.empty();
@@ -191,6 +193,15 @@ public final class ReplicaPut extends WriteStep {
             conflict = Optional.of(before);
             return;
         }
+        // The node that has checked a client's context may not have known the values that the client has read.
+        DotSet unconfirmed = write.read().minus(write.context());
+        if (!before.history().containsAll(unconfirmed)) {
+            fence = VALUE_MISSING;
+            return;
+        }
+        Mutation update = unconfirmed.isEmpty()
+                ? write
+                : write.withContext(write.context().join(unconfirmed), false);
         UpdateFences fences = shard.updateFences();
         boolean isFenced = fences.blocks(params, before, write);
         if (bugs.has(PlantedBug.UPDATE_NOT_FENCED)) {
@@ -199,7 +210,7 @@ public final class ReplicaPut extends WriteStep {
         if (isFenced) {
             fence = UpdateFences.REJECTION;
         } else {
-            written = replica.writeWithin(params.key(), write, minTimestamp, shard.maxRecordBytes());
+            written = replica.writeWithin(params.key(), update, minTimestamp, shard.maxRecordBytes());
             if (written.isPresent() && !write.isDelete()) {
                 fences.onUpdated(params, before, write, valueOf(written.get()));
             }
@@ -225,8 +236,7 @@ public final class ReplicaPut extends WriteStep {
     private void onConflict(Record current) {
         if (write instanceof TouchMutation touch && !current.history().contains(touch.touched())) {
             // The caller has read the value from a fallback node, and retries after a pause.
-            replication.reject(RequestFailures.rejected(
-                    params.writeQuorum(shard), "the touch", 1, "the value has not reached the replicas yet"));
+            replication.reject(RequestFailures.rejected(params.writeQuorum(shard), "the touch", 1, VALUE_MISSING));
         } else {
             replication.completeUnwritten(current);
         }

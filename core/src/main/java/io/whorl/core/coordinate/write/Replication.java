@@ -260,6 +260,8 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         if (sent == SendResult.FULL ? mayRetry(node) : expectsReportFrom(node)) {
             retryLater(node);
         } else {
+            // The node may have begun to close since the quorum was computed.
+            tally.requireAtMost(params.writeQuorum(shard));
             tally.fail(node);
             if (localWrite.deletesAll()) {
                 unreached = unreached == null ? new ArrayList<>(1) : unreached;

@@ -27,7 +27,9 @@ final class ReportWait {
      * It rather times out than passes over a node that is only slow, because that node still applies updates.
      */
     boolean continuesForDelete(NodeId node, long deadlineNanos) {
-        long maxSilenceNanos = Math.min((deadlineNanos - startedAt) / 2, UpdateFences.MAX_FENCE_NANOS);
+        long maxSilenceNanos = Math.min(
+                (deadlineNanos - startedAt) / 2,
+                UpdateFences.MAX_FENCE_NANOS + shard.peers().roundTripNanos(node));
         long silenceNanos = shard.peers().isUnresponsive(node)
                 ? Long.MAX_VALUE
                 : shard.peers().silenceNanos(node);

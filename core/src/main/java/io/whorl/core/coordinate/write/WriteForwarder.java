@@ -346,7 +346,10 @@ public final class WriteForwarder
         // Otherwise FallbackPut explains why it is rejected.
         boolean fallsBack =
                 mayFallBack() || (!params.strict() && !overloaded && rejections == 0 && !write.isOrderedAdd());
-        if (fallsBack && !(overloaded && write.needsFirstReplica()) && write.plain() instanceof ForwardedPut put) {
+        // On a fallback node, an update would be concurrent with those of the replica node that has rejected it.
+        if (fallsBack
+                && !(write.needsFirstReplica() && (overloaded || rejections > 0))
+                && write.plain() instanceof ForwardedPut put) {
             fallBack(put.write());
         } else if (overloaded) {
             shard.schedule(OVERLOAD_DELAY_NANOS, this::restart);
@@ -402,6 +405,9 @@ public final class WriteForwarder
                 overloaded |= rejection.reason() == RejectionReason.OVERLOADED;
                 awaitsEpoch |= rejection.reason() == RejectionReason.STALE_EPOCH
                         || rejection.reason() == RejectionReason.MOVING;
+                if (rejection.reason() != RejectionReason.CLOSING) {
+                    giveUpLastResort();
+                }
                 if (rejection.reason() == RejectionReason.STALE_EPOCH) {
                     // The remaining candidates are outdated. The write restarts when the new epoch arrives.
                     candidates.clear();
@@ -426,10 +432,20 @@ public final class WriteForwarder
     private void onForwardFailed(NodeId from, Failure failure) {
         if (failure.outcome() == Outcome.NOT_APPLIED && RETRIABLE_ELSEWHERE.contains(failure.kind())) {
             lastFailure = failure;
+            if (!params.strict() && failure.kind() != FailureType.NODE_CLOSED) {
+                giveUpLastResort();
+            }
             overloaded |= failure.kind() == FailureType.OVERLOADED;
             onRejected("node " + from + " responded with " + failure.kind() + " (" + failure.detail() + ")");
         } else {
             fail(failure);
+        }
+    }
+
+    /** A closing node must not coordinate an update while another node can, because that node would pass over it. */
+    private void giveUpLastResort() {
+        if (write.needsFirstReplica() && shard.roles().isResigning()) {
+            candidates.remove(shard.self());
         }
     }
 

@@ -3,10 +3,12 @@ package io.whorl.core.coordinate.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.Mutation.AddMutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
@@ -52,8 +54,15 @@ class AddAndDeleteTest extends KeyRaceFixture {
         world.run(1_100);
         world.holds = KeyRaceFixture::isRemoval;
         await(add(third, 1, false));
+        // An add whose read times out begins a second subtotal.
         world.loses = message -> !lastAddReads && message.is(ReplicaMessage.Read.class);
-        await(add(third, 1, false));
+        RecordingCallback<WriteResult> last = new RecordingCallback<>();
+        third.node.submit(
+                bucket,
+                new WriteRequest(WorldNode.bytes(KEY), Mutation.addition(1, 0)),
+                CoordinatorOptions.of(0, 100 * TestWorld.MILLISECOND),
+                last);
+        await(last);
         world.loses = message -> false;
 
         release(List.of(delete));

@@ -10,6 +10,7 @@ import io.whorl.core.message.OrderMessage.Claim;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.testing.RecordingCallback;
+import io.whorl.core.version.DotSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -86,6 +87,36 @@ class UpdateHandoverTest extends KeyRaceFixture {
 
         assertThat(next.result.conflict()).isPresent();
         assertThat(third.values(bucket, KEY, 2)).containsExactly("book+pen");
+    }
+
+    @Test
+    void an_update_replaces_the_value_that_it_has_read_although_the_check_of_its_context_has_missed_it() {
+        start(BucketOptions.builder());
+        ReadResult seen = read(first, 1);
+
+        release(List.of(update("book+pen", new ReadResult(seen.siblings(), DotSet.empty()))));
+
+        assertValues("book+pen");
+    }
+
+    @Test
+    void one_of_two_nodes_does_not_serve_alone_before_it_has_tried_to_reach_the_other() {
+        replicas = world.cluster(2);
+        first = replicas.get(0);
+        second = replicas.get(1);
+        bucket = first.bucket("carts", BucketOptions.builder().build());
+        world.run(3_000);
+        closeFirst();
+        second.put(bucket, KEY, "book");
+        world.cut(first, second);
+        first.start();
+        world.run(100);
+
+        RecordingCallback<ReadResult> early = first.read(bucket, KEY, 0);
+        world.run(100);
+        world.heal();
+
+        assertThat(await(early).result.siblings()).hasSize(1);
     }
 
     @Test
