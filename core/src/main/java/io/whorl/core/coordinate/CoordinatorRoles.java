@@ -81,11 +81,12 @@ public final class CoordinatorRoles {
 
     /**
      * The first node has the role from the bucket's creation on, as long as every claim would have reached it. That saves a
-     * new bucket one round trip in each partition.
+     * round trip to a distant zone. Near nodes are always asked, because the claim shows them that the replica has updates.
      */
     private boolean isInitialCoordinator(OrderScope scope, RequestParameters params) {
         long createdEpoch = scope.replica().bucket();
         return params.keySlots(shard).updateCoordinators().indexOf(shard.self()) == 0
+                && scope.peers(shard).stream().anyMatch(shard.peers()::isDistant)
                 && Math.max(scope.slotsEpoch(shard), reorderedEpoch) <= createdEpoch
                 && scope.peers(shard).stream()
                         .map(arrivals::get)
@@ -112,7 +113,7 @@ public final class CoordinatorRoles {
     }
 
     private boolean mayBuildOnValue(RequestParameters write) {
-        return write.bucket().options().counters() || roles.containsKey(OrderScope.of(write));
+        return write.bucket().options().counters() || isInUse(write);
     }
 
     /** Returns true after {@link #resign}. */
@@ -126,6 +127,11 @@ public final class CoordinatorRoles {
     public void serve(Delivery delivery, Claim claim) {
         CoordinatorRole role = roleOf(new OrderScope(claim.replica(), claim.local()));
         shard.respond(delivery, role.onClaim(delivery.from(), delivery.incarnation(), claim));
+    }
+
+    /** Returns true if some node has needed the role for the replica of the given write. */
+    public boolean isInUse(RequestParameters params) {
+        return !roles.isEmpty() && roles.containsKey(OrderScope.of(params));
     }
 
     /** Returns true if a peer may be coordinating updates that are concurrent with the given write. */

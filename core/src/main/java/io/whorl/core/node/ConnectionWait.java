@@ -11,6 +11,7 @@ import io.whorl.core.runtime.Outbox;
 import io.whorl.core.spi.Lane;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
@@ -43,8 +44,16 @@ final class ConnectionWait {
                 }));
     }
 
-    /** Returns true if one of the nodes is about to become reachable. Allocates nothing. */
-    boolean isAnyArriving(List<NodeId> nodes) {
+    /**
+     * Returns true if a request to these nodes may have to be repeated. One of two nodes stops serving alone as soon as the
+     * other connects, which can happen while the request is queued. Allocates nothing.
+     */
+    boolean mayBeNeeded(List<NodeId> nodes) {
+        return isAnyArriving(nodes)
+                || (nodes.size() == 2 && !(outbox.isReachable(nodes.get(0)) && outbox.isReachable(nodes.get(1))));
+    }
+
+    private boolean isAnyArriving(List<NodeId> nodes) {
         long now = lane.nanoTime();
         if (!outbox.isStarting() && !connections.hasConnectionSince(now - Outbox.REVIVAL_NANOS)) {
             return false;
@@ -63,8 +72,11 @@ final class ConnectionWait {
      *
      * @param retry submits the request again, with the remaining timeout in nanoseconds
      */
-    <R> Callback<R> retrying(Callback<R> caller, long timeoutNanos, LongConsumer retry) {
-        return new Attempt<>(caller, lane.nanoTime() + timeoutNanos, retry);
+    <R> Callback<R> retrying(List<NodeId> nodes, Callback<R> caller, long timeoutNanos, LongConsumer retry) {
+        long now = lane.nanoTime();
+        boolean wasArriving = isAnyArriving(nodes);
+        return new Attempt<>(
+                caller, now + timeoutNanos, () -> wasArriving || connections.hasConnectionSince(now), retry);
     }
 
     private void enqueue(Attempt<?> attempt) {
@@ -86,13 +98,15 @@ final class ConnectionWait {
     private final class Attempt<R> implements Callback<R> {
         private final Callback<R> caller;
         private final long deadline;
+        private final BooleanSupplier hasArrival;
         private final LongConsumer retry;
         /** One task repeats all waiting requests, so each has to keep its own trace context. */
         private final Lane.Trace trace = lane.trace();
 
         private Failure lastFailure;
 
-        Attempt(Callback<R> caller, long deadline, LongConsumer retry) {
+        Attempt(Callback<R> caller, long deadline, BooleanSupplier hasArrival, LongConsumer retry) {
+            this.hasArrival = hasArrival;
             this.caller = caller;
             this.deadline = deadline;
             this.retry = retry;
@@ -113,6 +127,7 @@ final class ConnectionWait {
             if (failure.kind() == FailureType.QUORUM_UNAVAILABLE
                     && failure.outcome() == Outcome.NOT_APPLIED
                     && deadline - lane.nanoTime() > 2 * RETRY_DELAY_NANOS
+                    && hasArrival.getAsBoolean()
                     && !context.hasEnded()) {
                 lastFailure = failure;
                 lane.execute(() -> enqueue(this));

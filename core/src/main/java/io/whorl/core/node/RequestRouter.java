@@ -18,6 +18,7 @@ import io.whorl.core.request.KeyRequest.RequestType;
 import io.whorl.core.request.PendingRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.runtime.ConnectionTable;
 import io.whorl.core.runtime.NodeContext;
@@ -171,8 +172,10 @@ final class RequestRouter {
             return;
         }
         ConnectionWait connectionWait = connectionWaits.get(partition % connectionWaits.size());
-        if (connectionWait.isAnyArriving(state.ring().preferenceList(partition))) {
+        List<NodeId> nodes = state.ring().preferenceList(partition);
+        if (connectionWait.mayBeNeeded(nodes)) {
             counted = connectionWait.retrying(
+                    nodes,
                     counted,
                     options.timeoutNanos(),
                     remaining ->

@@ -586,21 +586,19 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
 
     /**
      * Returns true if the caller still has to wait for {@link CoordinatorReports}. A delete always does, because a result that
-     * it has missed looks like a new value. A put waits only if it has met a concurrent write, or could not act on a late
-     * report.
+     * it has missed looks like a new value. A put waits if it has met a concurrent write, or could not act on a late
+     * report. It also waits briefly if its replica has updates, so that the next read finds no result of the old value.
      */
     private boolean awaitsUpdateCoordinator() {
-        boolean isDelete = localWrite.deletesAll();
-        if (!isDelete
-                && !(localWrite.supersedesUpdates()
-                        && (localWrite.sparesReportedValue() || tally.reliesOnFallbacks()))) {
+        boolean mayWait = localWrite.deletesAll()
+                || (localWrite.supersedesUpdates()
+                        && (needsTimelyReport() || shard.roles().isInUse(params)));
+        if (!mayWait) {
             return false;
         }
         sendToReturnedNodes();
         for (NodeId node : CoordinatorReports.awaited(shard, params, tally)) {
-            if (isDelete
-                    ? reportWait().continuesForDelete(node, params.deadlineNanos())
-                    : reportWait().continuesForPut(node, overdueNanos(List.of(node)))) {
+            if (keepsWaitingFor(node)) {
                 if (reportWait.tryResend()) {
                     shard.send(node, replicateMessage());
                 }
@@ -608,6 +606,20 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             }
         }
         return false;
+    }
+
+    private boolean needsTimelyReport() {
+        return localWrite.sparesReportedValue() || tally.reliesOnFallbacks();
+    }
+
+    private boolean keepsWaitingFor(NodeId node) {
+        if (localWrite.deletesAll()) {
+            return reportWait().continuesForDelete(node, params.deadlineNanos());
+        }
+        long overdueNanos = overdueNanos(List.of(node));
+        return needsTimelyReport()
+                ? reportWait().continuesForPut(node, overdueNanos)
+                : reportWait().continuesBriefly(node, overdueNanos);
     }
 
     private ReportWait reportWait() {

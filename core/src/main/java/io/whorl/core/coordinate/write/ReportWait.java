@@ -1,5 +1,6 @@
 package io.whorl.core.coordinate.write;
 
+import io.whorl.core.coordinate.PeerHealth;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.core.ring.NodeId;
@@ -7,6 +8,9 @@ import io.whorl.core.spi.Lane;
 
 /** Limits how long a write that has its quorum waits for {@link CoordinatorReports}. Most puts never need one. */
 final class ReportWait {
+    /** The most that a sick coordinator of updates adds to a put that has met no concurrent write. */
+    private static final long MAX_BRIEF_NANOS = 100_000_000L;
+
     private final ShardContext shard;
     private final long startedAt;
     private final Runnable recheck;
@@ -27,18 +31,27 @@ final class ReportWait {
      * It rather times out than passes over a node that is only slow, because that node still applies updates.
      */
     boolean continuesForDelete(NodeId node, long deadlineNanos) {
-        long maxSilenceNanos = Math.min(
-                (deadlineNanos - startedAt) / 2,
-                UpdateFences.MAX_FENCE_NANOS + shard.peers().roundTripNanos(node));
-        long silenceNanos = shard.peers().isUnresponsive(node)
-                ? Long.MAX_VALUE
-                : shard.peers().silenceNanos(node);
-        return continuesFor(node, maxSilenceNanos - Math.min(shard.now() - startedAt, silenceNanos));
+        PeerHealth peers = shard.peers();
+        long halfTimeNanos = (deadlineNanos - startedAt) / 2;
+        long waitedNanos = shard.now() - startedAt;
+        long maxSilenceNanos = Math.min(halfTimeNanos, UpdateFences.MAX_FENCE_NANOS + peers.roundTripNanos(node));
+        long untilSilent = maxSilenceNanos - Math.min(waitedNanos, peers.silenceNanos(node));
+        return continuesFor(
+                node, peers.isUnresponsive(node) ? Math.min(untilSilent, halfTimeNanos - waitedNanos) : untilSilent);
     }
 
     /** Returns true if a put still waits for the node, which is overdue after the given time. */
     boolean continuesForPut(NodeId node, long overdueNanos) {
         return continuesFor(node, startedAt + Math.min(overdueNanos, UpdateFences.MAX_FENCE_NANOS) - shard.now());
+    }
+
+    /** Returns true if a put that could also act on a late report still waits for the node. It waits only for a healthy one. */
+    boolean continuesBriefly(NodeId node, long overdueNanos) {
+        PeerHealth peers = shard.peers();
+        return !peers.isSilent(node)
+                && !peers.isDistant(node)
+                && peers.roundTripNanos(node) < MAX_BRIEF_NANOS
+                && continuesForPut(node, Math.min(overdueNanos, MAX_BRIEF_NANOS));
     }
 
     private boolean continuesFor(NodeId node, long remainingNanos) {

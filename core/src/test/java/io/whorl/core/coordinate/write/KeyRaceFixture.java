@@ -43,6 +43,11 @@ abstract class KeyRaceFixture {
         first = replicas.get(0);
         second = replicas.get(1);
         third = replicas.get(2);
+        if (!bucket.options().counters()) {
+            // The first update claims the role.
+            await(first.write(bucket, KEY, Mutation.deleteIfUnchanged(DotSet.empty(), DotSet.empty()), 0));
+            world.run(1_000);
+        }
     }
 
     /** Starts the cluster with the value "book". */

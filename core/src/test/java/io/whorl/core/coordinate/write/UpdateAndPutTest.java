@@ -9,6 +9,7 @@ import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.testing.RecordingCallback;
+import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.time.Duration;
 import java.util.List;
@@ -60,6 +61,20 @@ class UpdateAndPutTest extends KeyRaceFixture {
         assertValues("lamp");
         release(List.of(update("lamp+pen", read(first, 2))));
         assertValues("lamp+pen");
+    }
+
+    @Test
+    void a_read_after_the_put_finds_no_update_of_the_old_value() {
+        start(BucketOptions.builder());
+        ReadResult seen = read(first, 2);
+        world.delays = message -> message.to() == first && isWrite(message) ? 30 * TestWorld.MILLISECOND : 0;
+        RecordingCallback<WriteResult> put = second.write(bucket, KEY, PUT, 0);
+        world.run(10);
+        update("book+pen", seen);
+
+        await(put);
+
+        assertValues("lamp");
     }
 
     @Test

@@ -32,12 +32,13 @@ class UpdateHandoverTest extends KeyRaceFixture {
     }
 
     @Test
-    void a_stable_cluster_sends_no_claim() {
+    void a_stable_cluster_sends_no_further_claim() {
         start(BucketOptions.builder());
+        long claims = world.count(Claim.class);
 
         release(List.of(update(second, "book+pen", read(second, 2))));
 
-        assertThat(world.count(Claim.class)).isZero();
+        assertThat(world.count(Claim.class)).isEqualTo(claims);
     }
 
     @Test
