@@ -8,7 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,6 +18,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,6 +35,9 @@ final class DamagedTables {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
     private static final Pattern TABLE_NAME = Pattern.compile("(\\d+\\.sst) offset");
 
+    /** Waiting for space does not count as an attempt. */
+    private static final int MAX_FAILED_ATTEMPTS = 3;
+
     /** Completes a prepared repair. */
     interface RepairInstaller {
         /** Returns false if the database cannot be taken out of use at the moment. */
@@ -46,6 +52,7 @@ final class DamagedTables {
     private final BackgroundCheck thread;
     private final Set<String> pending = ConcurrentHashMap.newKeySet();
     private final Set<String> beyondRepair = ConcurrentHashMap.newKeySet();
+    private final Map<String, Integer> failedAttempts = new HashMap<>();
 
     DamagedTables(
             Path directory,
@@ -64,6 +71,9 @@ final class DamagedTables {
 
     void start() {
         thread.start();
+        if (new RepairedTables(rocks.database()).exist()) {
+            thread.wake();
+        }
     }
 
     /** Waits for a running repair. */
@@ -90,15 +100,17 @@ final class DamagedTables {
         return TableFile.isCorruption(error) && name.find() ? Optional.of(name.group(1)) : Optional.empty();
     }
 
-    private void check() {
+    /** Repairs the reported files, or else verifies those that are due. */
+    void check() {
         for (String name : List.copyOf(pending)) {
             if (loss.failure() != null || repairOrGiveUp(name)) {
                 pending.remove(name);
+                failedAttempts.remove(name);
                 thread.wake(); // Another file may have waited for this one.
             }
         }
         if (loss.failure() == null && pending.isEmpty()) {
-            new RepairedTables(rocks.database()).rewrite(rocks, freeSpace);
+            new RepairedTables(rocks.database()).rewrite(rocks, freeSpace, this::report);
             scrubber.scrub(Instant.now(), this::report);
         }
     }
@@ -110,14 +122,24 @@ final class DamagedTables {
         } catch (RocksDBException e) {
             boolean isOlderTable =
                     damagedTable(e).filter(other -> !other.equals(name)).isPresent();
-            if (isOlderTable && report(e)) {
+            boolean isIoError = e.getStatus() != null && e.getStatus().getCode() == Status.Code.IOError;
+            if ((isOlderTable && report(e)) || (isIoError && mayRetry(name, e))) {
                 return false;
             }
             giveUp(name, e.getMessage());
-        } catch (IOException | StorageException e) {
+        } catch (IOException | RuntimeException e) {
+            if (mayRetry(name, e)) {
+                return false;
+            }
             giveUp(name, e.toString());
         }
         return true;
+    }
+
+    /** Space or file descriptors may be short for a moment, and giving up costs a replica its intact entries too. */
+    private boolean mayRetry(String name, Exception error) {
+        LOG.warn("An attempt to repair {} failed: {}", rocks.database().resolve(name), error.toString());
+        return failedAttempts.merge(name, 1, Integer::sum) < MAX_FAILED_ATTEMPTS;
     }
 
     private boolean repair(String name) throws IOException, RocksDBException {
@@ -127,21 +149,22 @@ final class DamagedTables {
             giveUp(name, "only files of records, dot logs and hints can be");
             return true;
         }
-        // Reopening the database flushes its memtables.
-        long flushedBytes = rocks.db().getAggregatedLongProperty(PurgeCompactor.MEMTABLE_BYTES_PROPERTY);
-        if (!freeSpace.admitsPurge(table.get().size() + flushedBytes)) {
+        if (!hasSpaceToReopen(table.get().size())) {
             return false;
         }
         try (TableRepair repair = new TableRepair(rocks, table.get(), space.get())) {
             if (!repair.prepare()) {
                 giveUp(name, "a second read found no damage, so the disk or the memory is unreliable");
-            } else if (installer.install(repair)) {
-                LOG.warn("Removed the damaged blocks of {}", rocks.pathOf(table.get()));
-            } else {
-                return false;
+                return true;
             }
+            return hasSpaceToReopen(0) && installer.install(repair);
         }
-        return true;
+    }
+
+    /** Reopening the database flushes its memtables. */
+    private boolean hasSpaceToReopen(long otherBytes) throws RocksDBException {
+        return freeSpace.admitsPurge(
+                otherBytes + rocks.db().getAggregatedLongProperty(PurgeCompactor.MEMTABLE_BYTES_PROPERTY));
     }
 
     private void giveUp(String name, String reason) {

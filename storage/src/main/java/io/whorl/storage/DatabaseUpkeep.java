@@ -65,11 +65,12 @@ final class DatabaseUpkeep implements AutoCloseable {
      */
     void runOffline(OfflineWork work) throws IOException, RocksDBException {
         close();
-        rocks.reopen(false);
         try {
+            rocks.reopen(false);
             work.run();
             rocks.reopen(false);
-            new RepairedTables(rocks.database()).rewrite(rocks, freeSpace);
+            // DamagedTables repeats a rewrite that fails.
+            new RepairedTables(rocks.database()).rewrite(rocks, freeSpace, error -> {});
         } finally {
             rocks.reopen(true);
             start();

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.rocksdb.CompactionOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
@@ -38,11 +39,14 @@ final class RepairedTables {
     }
 
     /** Replaces the listed files with ordinary ones, as far as there is space, and deletes the list when all are gone. */
-    void rewrite(RocksHandles rocks, FreeSpaceGuard space) {
+    void rewrite(RocksHandles rocks, FreeSpaceGuard space, Consumer<RocksDBException> onError) {
         try {
             rewriteAll(rocks, space);
         } catch (IOException | RocksDBException e) {
             LOG.debug("could not rewrite a repaired file; the next attempt follows soon", e);
+            if (e instanceof RocksDBException error) {
+                onError.accept(error);
+            }
         }
     }
 

@@ -57,6 +57,9 @@ final class RocksHandles implements AutoCloseable {
     /** The estimated size of Bloom filters for all records, when the database was opened. */
     private long recordFilterBytes;
 
+    /** The sequence number that {@link #reopen} has to recover. */
+    private long sequenceAtClose;
+
     private RocksHandles(Path database, RocksOptions options, RocksMemory memory, boolean filtersLastLevel) {
         this.database = database;
         this.options = options;
@@ -94,12 +97,14 @@ final class RocksHandles implements AutoCloseable {
         return handles;
     }
 
-    /** Replaces all native objects, which no thread may be using. After a failure the database is closed. */
+    /** Replaces all native objects, which no thread may be using. After a failure the database is closed, until a retry. */
     void reopen(boolean compacts) throws RocksDBException {
-        long applied = db.getLatestSequenceNumber();
-        close();
+        if (isOpen()) {
+            sequenceAtClose = db.getLatestSequenceNumber();
+            close();
+        }
         openOrClose(false, compacts);
-        if (db.getLatestSequenceNumber() < applied) {
+        if (db.getLatestSequenceNumber() < sequenceAtClose) {
             close();
             throw new RocksDBException("the write-ahead log has lost batches");
         }

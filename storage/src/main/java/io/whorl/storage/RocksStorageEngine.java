@@ -171,6 +171,7 @@ public final class RocksStorageEngine implements StorageEngine {
             WalCompatibility.check(data.database());
             DirectoryLock lock = DirectoryLock.acquire(absolute);
             resources.push(lock);
+            TableRepair.deleteCopy(data.database());
             TableCompatibility.check(data.database(), RocksDB.rocksdbVersion());
             NativePath nativePath = NativePath.of(absolute);
             resources.push(nativePath);
@@ -297,12 +298,12 @@ public final class RocksStorageEngine implements StorageEngine {
         }
     }
 
-    /** Free space is not sufficient: after RocksDB has failed to write a file, it needs much more to resume. */
     @Override
     public boolean hasLostEntries(ReplicaId replica) {
         return fence.contains(replica);
     }
 
+    /** Free space is not sufficient: after RocksDB has failed to write a file, it needs much more to resume. */
     @Override
     public boolean hasSpace() {
         int stripe = guard.tryEnter();

@@ -73,7 +73,7 @@ final class TableFile implements AutoCloseable {
      */
     void emptyDamagedBlocks() throws IOException, RocksDBException {
         if (!reader.getTableProperties().getCompressionName().equals("LZ4")) {
-            throw new IOException("only files with LZ4 compression can be repaired");
+            throw new RocksDBException("only files with LZ4 compression can be repaired");
         }
         long dataBytes = reader.getTableProperties().getDataSize();
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
@@ -135,11 +135,13 @@ final class TableFile implements AutoCloseable {
                     damaged.seek(key);
                 }
                 if (damaged.isValid()) {
+                    requireFaithfulCopy(Arrays.equals(damaged.key(), key));
                     damaged.next();
                 }
                 previous = key;
             }
             intact.status();
+            requireFaithfulCopy(!damaged.isValid());
             try {
                 damaged.status();
             } catch (RocksDBException e) {
@@ -147,6 +149,24 @@ final class TableFile implements AutoCloseable {
             }
         }
         return spans;
+    }
+
+    private static void requireFaithfulCopy(boolean isFaithful) throws RocksDBException {
+        if (!isFaithful) {
+            throw new RocksDBException("its copy has other damage, so the disk or the memory is unreliable");
+        }
+    }
+
+    boolean isDamagedIn(KeySpan span) throws RocksDBException {
+        try {
+            visitKeys(span, key -> {});
+            return false;
+        } catch (RocksDBException e) {
+            if (!isCorruption(e)) {
+                throw e;
+            }
+            return true;
+        }
     }
 
     /** Visits the keys of a span for which this file has a value. */

@@ -18,6 +18,8 @@ import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Removes the damaged blocks of one table file, and keeps every entry that can be read.
@@ -33,6 +35,8 @@ import org.rocksdb.WriteOptions;
  * <p>After a crash before the last step, the damage is found and repaired again.
  */
 final class TableRepair implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(TableRepair.class);
+    private static final String COPY_NAME = "REPAIR-COPY";
     private static final byte[] NO_BYTES = {};
 
     private final RocksHandles rocks;
@@ -47,7 +51,12 @@ final class TableRepair implements AutoCloseable {
         this.table = table;
         this.space = space;
         this.file = rocks.pathOf(table);
-        this.copy = file.resolveSibling("REPAIR-COPY");
+        this.copy = file.resolveSibling(COPY_NAME);
+    }
+
+    /** Deletes the copy that a crash has left. It takes the space that the next repair needs, and is never purged. */
+    static void deleteCopy(Path database) throws IOException {
+        Files.deleteIfExists(database.resolve(COPY_NAME));
     }
 
     /** Makes the copy, while the database is in use. Returns false if the file is not damaged. */
@@ -59,7 +68,7 @@ final class TableRepair implements AutoCloseable {
             spans = damaged.unreadableSpans(repaired, new KeySpan(table.smallestKey(), table.largestKey()));
         }
         if (space != Space.HINTS && !spans.stream().allMatch(TableRepair::hasReplicaKey)) {
-            throw new IOException("the damaged keys belong to no replica that could be quarantined");
+            throw new RocksDBException("the damaged keys belong to no replica that could be quarantined");
         }
         return !spans.isEmpty();
     }
@@ -78,6 +87,10 @@ final class TableRepair implements AutoCloseable {
         try (WriteBatch batch = new WriteBatch();
                 WriteOptions synced = new WriteOptions().setSync(true)) {
             deleteUnreadableKeys(batch);
+            if (!isStillDamaged()) {
+                LOG.warn("A damaged block of {} is readable again, and is kept. Check the disk and the memory", file);
+                return;
+            }
             // Anti-entropy delivers the writes of lost hints.
             List<ReplicaId> replicas = space == Space.HINTS
                     ? List.of()
@@ -95,6 +108,22 @@ final class TableRepair implements AutoCloseable {
         new RepairedTables(file.getParent()).add(file);
         Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         SyncedFiles.syncDirectory(file.getParent());
+        LOG.warn("Removed the damaged blocks of {}", file);
+    }
+
+    /**
+     * Damage in the operating system's cache ends when the page is evicted. The keys of that block are then not deleted,
+     * so removing the block would bring their older values back.
+     */
+    private boolean isStillDamaged() throws RocksDBException {
+        try (TableFile original = new TableFile(file)) {
+            for (KeySpan span : spans) {
+                if (!original.isDamagedIn(span)) {
+                    return false;
+                }
+            }
+            return true;
+        }
     }
 
     private static boolean hasOnlyRegisters(StorageEngine engine, ReplicaId replica) {

@@ -11,6 +11,7 @@ import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.QuarantinedException;
+import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.version.Actor;
@@ -51,8 +52,11 @@ class DamagedReplicaTest {
 
         long salvaged;
         try (StorageEngine engine = RocksStorageEngine.open(data, RocksOptions.defaults())) {
+            // The repair waits for this cursor, so it follows the quarantine.
+            StorageEngine.Cursor cursor = engine.scan(Space.META, new byte[0], null);
             Replica replica = open(engine, 2);
             assertThat(read(replica)).isLessThan(KEYS);
+            cursor.close();
             assertThat(replica.health()).isEqualTo(ReplicaHealth.UNREADABLE);
             await("the repair of the file").until(() -> engine.hasLostEntries(ID));
             assertThatThrownBy(() -> replica.maintenance().salvage(100)).hasMessageContaining("blocks were removed");

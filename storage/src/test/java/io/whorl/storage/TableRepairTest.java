@@ -12,6 +12,7 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.layout.StoredValueCodec;
+import io.whorl.storage.directory.DirectoryLossSignal;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -22,11 +23,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
 /** Damages a database of three replicas, whose newer file overwrites the even keys and deletes the odd ones. */
@@ -40,6 +43,7 @@ class TableRepairTest {
 
     private final RocksMemory memory = RocksMemory.of(64 << 20, 2 << 20, 1);
     private Space space = Space.RECORDS;
+    private byte[] beforeFlip;
 
     @ParameterizedTest
     @CsvSource({"RECORDS, 0", "RECORDS, 150", "RECORDS, 298", "DOTS, 150", "HINTS, 150"})
@@ -148,8 +152,158 @@ class TableRepairTest {
         assertThat(errors.get(0)).hasMessageContaining(file.getFileName().toString());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"copy", "batch", "list", "move"})
+    void the_next_start_completes_a_repair_that_ended_after_a_step(String step) throws Exception {
+        writeFiles();
+        Path file = flip(150, NEW);
+        try (RocksHandles rocks = openHandles()) {
+            TableRepair repair = prepare(rocks, file);
+            if (step.equals("move")) {
+                install(repair);
+            } else if (!step.equals("copy")) {
+                Files.delete(file.resolveSibling("REPAIR-COPY"));
+                assertThatThrownBy(() -> install(repair)).isInstanceOf(IOException.class);
+            }
+            if (step.equals("batch")) {
+                Files.delete(file.resolveSibling("REPAIRED"));
+            }
+        }
+        try (StorageEngine engine = open()) {
+            if (step.equals("copy") || step.equals("batch")) {
+                assertThat(file.resolveSibling("REPAIR-COPY")).doesNotExist();
+                assertThatThrownBy(() -> scanAll(engine)).isInstanceOf(StorageException.class);
+            }
+            awaitGone(file);
+            awaitGone(file.resolveSibling("REPAIRED"));
+            assertThat(engine.get(Space.META, ReplicaKeys.health(replica(150)))).isNotNull();
+            quarantine(engine, 150);
+            assertLostOnlyAround(engine, 150);
+        }
+    }
+
+    @Test
+    void keeps_a_block_that_has_become_readable_again() throws Exception {
+        writeFiles();
+        Path file = flip(150, NEW);
+        try (RocksHandles rocks = openHandles();
+                TableRepair repair = prepare(rocks, file)) {
+            Files.write(file, beforeFlip);
+            install(repair);
+        }
+        try (StorageEngine engine = open()) {
+            assertThat(engine.get(space, key(151))).isNull();
+            assertThat(engine.get(space, key(150))).isEqualTo(value(150, NEW));
+        }
+    }
+
+    @Test
+    void rejects_a_copy_that_lacks_readable_keys(@TempDir Path other) throws Exception {
+        writeFiles();
+        Path file = flip(150, NEW);
+        Path original = Files.copy(file, other.resolve("original"));
+        flip(50, NEW);
+        try (TableFile damaged = new TableFile(original);
+                TableFile copy = new TableFile(file)) {
+            copy.emptyDamagedBlocks();
+            assertThatThrownBy(() -> damaged.unreadableSpans(copy, new TableFile.KeySpan(key(0), key(KEYS - 1))))
+                    .hasMessageContaining("unreliable");
+        }
+    }
+
+    @Test
+    void tries_again_after_the_disk_was_full() throws Exception {
+        writeFiles();
+        Path file = flip(150, NEW);
+        AtomicInteger attempts = new AtomicInteger();
+        try (RocksHandles rocks = openHandles();
+                TableFile table = new TableFile(file)) {
+            DamagedTables damaged = new DamagedTables(
+                    directory, rocks, new FreeSpaceGuard(directory, 0), new DirectoryLossSignal(), repair -> {
+                        if (attempts.incrementAndGet() == 1) {
+                            throw new IOException("No space left on device");
+                        }
+                        return true;
+                    });
+            assertThatThrownBy(table::verify).isInstanceOfSatisfying(RocksDBException.class, damaged::report);
+            damaged.check();
+            assertThat(damaged.isRepairPending()).isTrue();
+            damaged.check();
+            assertThat(damaged.isRepairPending()).isFalse();
+            assertThat(attempts).hasValue(2);
+        }
+    }
+
+    @Test
+    void reopens_a_database_after_a_failed_attempt() throws Exception {
+        writeFiles();
+        Path current = directory.resolve("rocks/CURRENT");
+        try (RocksHandles rocks = openHandles()) {
+            Path hidden = Files.move(current, directory.resolve("hidden"));
+            assertThatThrownBy(() -> rocks.reopen(false)).isInstanceOf(RocksDBException.class);
+            Files.move(hidden, current);
+            rocks.reopen(true);
+            assertThat(rocks.db().get(rocks.family(space), key(150))).isEqualTo(value(150, NEW));
+        }
+    }
+
+    @Test
+    void fails_all_calls_and_closes_if_the_database_cannot_be_reopened() throws Exception {
+        writeFiles();
+        flip(150, NEW);
+        try (StorageEngine engine = open()) {
+            Files.writeString(directory.resolve("rocks/CURRENT"), "damaged");
+            await("the failure")
+                    .untilAsserted(() -> assertThatThrownBy(() -> engine.get(space, key(150)))
+                            .hasMessageContaining("could not be reopened"));
+            assertThat(engine.hasSpace()).isFalse();
+        }
+    }
+
+    @Test
+    void closes_while_a_repair_waits_for_a_cursor() throws Exception {
+        writeFiles();
+        Path copy = flip(150, NEW).resolveSibling("REPAIR-COPY");
+        try (StorageEngine engine = open()) {
+            engine.scan(space, key(0), null);
+            assertUnreadable(engine, 150);
+            await("the copy").until(() -> Files.exists(copy));
+        }
+        assertThat(copy).doesNotExist();
+    }
+
+    private RocksHandles openHandles() throws RocksDBException {
+        return RocksHandles.open(directory.resolve("rocks"), RocksOptions.defaults(), memory, false);
+    }
+
+    private TableRepair prepare(RocksHandles rocks, Path file) throws IOException, RocksDBException {
+        TableRepair repair = new TableRepair(
+                rocks, rocks.table(file.getFileName().toString()).orElseThrow(), space);
+        assertThat(repair.prepare()).isTrue();
+        return repair;
+    }
+
+    private static void install(TableRepair repair) throws IOException, RocksDBException {
+        try (StorageEngine replicas = new HeapStorageEngine()) {
+            replicas.apply(new WriteBatch().put(Space.META, ReplicaKeys.used(replica(150)), new byte[0]));
+            repair.install(replicas, new LossFence());
+        }
+    }
+
+    private void scanAll(StorageEngine engine) {
+        try (StorageEngine.Cursor cursor = engine.scan(space, key(0), null)) {
+            while (cursor.next()) {
+                cursor.value();
+            }
+        }
+    }
+
     private void causeFlush(StorageEngine engine) {
-        engine.apply(new WriteBatch().put(space, key(1), new byte[1 << 20]).put(space, key(KEYS - 1), new byte[1]));
+        try {
+            engine.apply(new WriteBatch().put(space, key(1), new byte[1 << 20]).put(space, key(KEYS - 1), new byte[1]));
+        } catch (StorageException e) {
+            assertThat(e).as("the repair is slow").hasMessageContaining("has to be repaired first");
+        }
     }
 
     private void assertUnreadable(StorageEngine engine, int number) {
@@ -208,6 +362,7 @@ class TableRepairTest {
                     files.filter(path -> path.toString().endsWith(".sst")).toList()) {
                 int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(part);
                 if (offset >= 0) {
+                    beforeFlip = Files.readAllBytes(file);
                     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
                         bytes.seek(offset);
                         bytes.write(part.charAt(0) ^ 1);
