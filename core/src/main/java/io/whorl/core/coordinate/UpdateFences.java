@@ -70,7 +70,7 @@ public final class UpdateFences {
     /** The keys of the touches that this shard has relayed, and that are in flight. */
     private final Set<HashedKey> relayed = new LinkedHashSet<>();
 
-    /** Keys that share a hash do no harm, because their values have different timestamps. */
+    /** Two keys of a replica with the same 64-bit hash would share a fence, and displace each other's chain. */
     private record HashedKey(ReplicaId replica, long hash) {
         HashedKey(Replica replica, byte[] key) {
             this(replica.id(), KeyHash.of(key));
@@ -284,6 +284,13 @@ public final class UpdateFences {
         OwnDelete delete = new OwnDelete(hashed, callback);
         hashed.forEach(key -> ownDeletes.put(key, delete));
         return delete;
+    }
+
+    /** Ends the fence of a callback from {@link #untilDeleted} that will never be called. Ignores any other callback. */
+    public void onCancelled(Callback<WriteResult> callback) {
+        if (callback instanceof OwnDelete delete) {
+            delete.endFence();
+        }
     }
 
     private final class OwnDelete implements Callback<WriteResult> {

@@ -170,6 +170,12 @@ public sealed interface ReplicaMessage extends Message
             return reportConcurrent && report == AcknowledgementContent.CURRENT_RECORD;
         }
 
+        /** Returns this message for a release that does not know {@link #continuesDelete}. */
+        public Replicate asPlainRemoval() {
+            return new Replicate(
+                    request, replica, fingerprint, key, record, bases, announced, timeoutNanos, false, report, synced);
+        }
+
         /** Creates a message for a write that is neither a touch nor a removal. */
         public Replicate(
                 long request,

@@ -301,6 +301,8 @@ class RareSchedulesTest extends MovingSlotFixture {
     private boolean aDeleteFencesAnUpdateThatAFullDiskHasRolledBack() {
         start(3, STRICT, builder -> builder);
         DotSet read = first.put(bucket, key, "v").result.history();
+        // The first update claims the role of coordinator, so that the next one is written at once.
+        first.write(bucket, "other", Mutation.deleteIfUnchanged(DotSet.empty(), DotSet.empty()), 0);
         world.run(10_000);
         first.storage.full = true;
         first.write(bucket, key, Mutation.update(WorldNode.bytes("unstored"), read, read, 0), 0);

@@ -14,10 +14,11 @@ import io.whorl.core.replica.LocalBatchResult;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.version.ByteKey;
+import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
-import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ import java.util.TreeMap;
  * replica node, which also merges them in one step. A read of one replica at one instant therefore sees all of the
  * batch or none of it. Fallback nodes take no part, because a hint holds a single key.
  *
- * <p>If replicas report values that the coordinator did not have, the whole batch is written a second time; see the
+ * <p>If replicas report values that the coordinator did not have, a second step replaces them; see the
  * package documentation.
  */
 public final class BatchPut extends WriteStep {
@@ -42,8 +43,8 @@ public final class BatchPut extends WriteStep {
     /** The dots of the first step; empty in the first step itself. */
     private final DotSet earlierDots;
 
-    /** By key, the histories that replicas have reported to this step. */
-    private final Map<ByteKey, DotSet> reported = new TreeMap<>();
+    /** By key, what replicas have reported to this step. */
+    private final Map<ByteKey, ReplicaReports> reported = new TreeMap<>();
 
     private long maxReportedTimestamp;
     private LocalBatchResult written;
@@ -153,9 +154,9 @@ public final class BatchPut extends WriteStep {
             onLateReport(report);
         } else if (acknowledgement instanceof ReplicaMessage.AcknowledgeAll report) {
             for (ReplicaMessage.KeyedRecord entry : report.entries()) {
-                Record filled = entry.record().fill(report.bases());
-                reported.merge(new ByteKey(entry.key()), filled.history(), DotSet::join);
-                for (Sibling sibling : filled.siblings()) {
+                reported.computeIfAbsent(new ByteKey(entry.key()), first -> new ReplicaReports())
+                        .add(entry, report.bases());
+                for (Sibling sibling : entry.record().siblings()) {
                     maxReportedTimestamp = Math.max(maxReportedTimestamp, sibling.timestamp());
                 }
             }
@@ -164,18 +165,59 @@ public final class BatchPut extends WriteStep {
 
     @Override
     public Optional<FollowUp> followUp() {
-        return isFollowUp() || reported.isEmpty() ? Optional.empty() : followUp(this::rewrite);
+        if (isFollowUp() || reported.isEmpty()) {
+            return Optional.empty();
+        }
+        return shard.roles().isInUse(params) && !sparesReportedValue() ? removals() : followUp(this::rewrite);
+    }
+
+    @Override
+    public boolean sparesReportedValue() {
+        for (int i = 0; i < writes.size() && !reported.isEmpty(); i++) {
+            ReplicaReports reports = reported.get(new ByteKey(writes.get(i).key()));
+            if (reports != null
+                    && !reports.dots(reports.newerThan(dotOf(i), replacesUpTo(i)))
+                            .isEmpty()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Optional<FollowUp> removals() {
+        List<FollowUp> removals = new ArrayList<>();
+        for (int i = 0; i < writes.size(); i++) {
+            KeyedMutation write = writes.get(i);
+            ReplicaReports reports = reported.get(new ByteKey(write.key()));
+            if (reports != null) {
+                Dot dot = dotOf(i);
+                reports.replacedBy(dot, replacesUpTo(i))
+                        .flatMap(target -> Removal.afterBatch(this, write, target, dot))
+                        .ifPresent(removals::add);
+            }
+        }
+        return BatchRemovals.of(removals, new WriteResult(dotsOfAllSteps(), written.timestamp()));
+    }
+
+    private Dot dotOf(int index) {
+        return written.entries().get(index).dots().dots().iterator().next();
+    }
+
+    private long replacesUpTo(int index) {
+        return writes.get(index).write().isDelete() ? Long.MAX_VALUE : written.timestamp();
     }
 
     private BatchPut rewrite(Replica current, Callback<WriteResult> callback) {
         long timestamp = shard.nextTimestamp(Math.max(maxReportedTimestamp, written.timestamp()));
+        Map<ByteKey, DotSet> histories = new TreeMap<>();
+        reported.forEach((key, reports) -> histories.put(key, reports.history()));
         return new BatchPut(
                 shard,
                 current,
                 params,
                 writes,
                 timestamp,
-                reported,
+                histories,
                 dotsOfAllSteps(),
                 replication.next(params, callback));
     }

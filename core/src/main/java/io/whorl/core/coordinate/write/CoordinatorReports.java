@@ -18,7 +18,7 @@ import java.util.List;
 final class CoordinatorReports {
     private CoordinatorReports() {}
 
-    /** Returns those of these nodes that have not responded. */
+    /** Returns the nodes whose report is expected and has not arrived. */
     static List<NodeId> awaited(ShardContext shard, RequestParameters params, SlotTally tally) {
         List<NodeId> awaited = new ArrayList<>(0);
         for (NodeId node : params.slots(shard).readers()) {

@@ -8,6 +8,7 @@ import io.whorl.core.coordinate.write.WritePayload.RecordPayload;
 import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.LocalWriteResult;
@@ -27,6 +28,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Removal extends WriteStep {
     private static final Logger LOG = LoggerFactory.getLogger(Removal.class);
+
+    private static final WriteResult NO_RESULT = new WriteResult(DotSet.empty(), 0);
 
     private static final Callback<WriteResult> NO_CALLER = new Callback<>() {
         @Override
@@ -53,11 +56,12 @@ final class Removal extends WriteStep {
             RequestParameters params,
             Replica replica,
             RemovalTarget target,
+            boolean continuesDelete,
             Dot previousDot,
             WriteResult previousResult,
             Callback<WriteResult> callback) {
         super(previous.shard, replica, params, previous.replication.next(params, callback));
-        this.continuesDelete = previous.deletesAll() && !(previous instanceof BatchPut) && areReportsUnderstood();
+        this.continuesDelete = continuesDelete;
         this.target = target;
         this.previousDot = previousDot;
         this.result = previousResult;
@@ -70,8 +74,22 @@ final class Removal extends WriteStep {
      */
     static Optional<FollowUp> after(
             WriteStep previous, RemovalTarget target, Dot previousDot, WriteResult previousResult) {
-        return previous.followUp((replica, callback) ->
-                new Removal(previous, previous.params, replica, target, previousDot, previousResult, callback));
+        return previous.followUp((replica, callback) -> new Removal(
+                previous,
+                previous.params,
+                replica,
+                target,
+                previous.deletesAll(),
+                previousDot,
+                previousResult,
+                callback));
+    }
+
+    /** Returns the removal that follows one write of a batch. */
+    static Optional<FollowUp> afterBatch(BatchPut batch, KeyedMutation write, RemovalTarget target, Dot dot) {
+        RequestParameters params = batch.params.withKey(write.key());
+        return batch.followUp((replica, callback) ->
+                new Removal(batch, params, replica, target, write.write().isDelete(), dot, NO_RESULT, callback));
     }
 
     /** Removes the result of an update that was reported too late for the write's caller to wait for that. */
@@ -83,9 +101,9 @@ final class Removal extends WriteStep {
                 DotSet spared = report.record().siblingDots().minus(report.dots());
                 RemovalTarget target =
                         new RemovalTarget(report.dots(), Collections.singleton(value.timestamp()), spared);
-                WriteResult none = new WriteResult(DotSet.empty(), 0);
+
                 write.followUp((replica, callback) ->
-                                new Removal(write, params, replica, target, value.dot(), none, callback))
+                                new Removal(write, params, replica, target, false, value.dot(), NO_RESULT, callback))
                         .ifPresent(removal -> removal.accept(NO_CALLER));
             }
         }
@@ -118,11 +136,6 @@ final class Removal extends WriteStep {
     @Override
     public boolean deletesAll() {
         return continuesDelete;
-    }
-
-    private boolean areReportsUnderstood() {
-        return params.slots(shard).writers().stream()
-                .allMatch(node -> !shard.isReachable(node) || shard.peers().supportsWriteOrder(node));
     }
 
     @Override

@@ -25,15 +25,23 @@ final class ReplicaReports {
 
     /** Adds the report of a node that has coordinated concurrent updates. */
     void add(ReplicaMessage.AcknowledgeAll acknowledgement) {
-        for (ReplicaMessage.KeyedRecord entry : acknowledgement.entries()) {
-            Record filled = entry.record().fill(acknowledgement.bases());
-            add(filled);
-            for (Dot result : entry.dots().dots()) {
-                DotSet earlierResults =
-                        filled.history().only(result.actor()::equals).minus(filled.siblingDots());
-                superseded = superseded.join(earlierResults).add(result);
-            }
+        acknowledgement.entries().forEach(entry -> add(entry, acknowledgement.bases()));
+    }
+
+    /** Adds the report on one key. The entry's dots are the results of concurrent updates. */
+    void add(ReplicaMessage.KeyedRecord entry, DotSet bases) {
+        Record filled = entry.record().fill(bases);
+        add(filled);
+        for (Dot result : entry.dots().dots()) {
+            DotSet earlierResults =
+                    filled.history().only(result.actor()::equals).minus(filled.siblingDots());
+            superseded = superseded.join(earlierResults).add(result);
         }
+    }
+
+    /** Returns all that the reporting replicas have seen of the key. */
+    DotSet history() {
+        return reports.stream().map(Record::history).reduce(DotSet.empty(), DotSet::join);
     }
 
     boolean isSuperseded(Sibling value) {
@@ -65,15 +73,15 @@ final class ReplicaReports {
             return Optional.empty();
         }
         DotSet spared = dots(newer).add(write);
-        DotSet seen = DotSet.empty();
+
         Set<Long> timestamps = new TreeSet<>();
         for (Record report : reports) {
-            seen = seen.join(report.history());
+
             report.siblings().stream()
                     .filter(sibling -> sibling.timestamp() < timestamp || isSuperseded(sibling))
                     .forEach(sibling -> timestamps.add(sibling.timestamp()));
         }
-        DotSet context = seen.minus(spared);
+        DotSet context = history().minus(spared);
         // In two cases the removal names only the removed values, and not all that the replicas have seen:
         // - The context covers a spared value through a retired actor, whose dots cannot be taken apart.
         // - A spared value may be the copy of a touch. Its original would seem deleted to a replica without the copy.

@@ -181,6 +181,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     /** Drops a write that was not stored, without notifying the caller. Another coordinator takes it over. */
     void cancel() {
         deregister();
+        completion.handOver(shard.updateFences()::onCancelled);
     }
 
     /**
@@ -252,7 +253,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
      * returns false.
      */
     private boolean send(NodeId node, ReplicaMessage message) {
-        SendResult sent = shard.isReachable(node) ? shard.send(node, message) : SendResult.UNREACHABLE;
+        SendResult sent = shard.isReachable(node) ? shard.send(node, inFormFor(node, message)) : SendResult.UNREACHABLE;
         if (sent == SendResult.SENT) {
             shard.peers().writeLatencies().onRequest(node, number, shard.now());
             return true;
@@ -284,6 +285,14 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
 
     private ReplicaMessage replicateMessage() {
         return payload.replicateMessage(number, params, params.remainingNanos(shard));
+    }
+
+    private ReplicaMessage inFormFor(NodeId node, ReplicaMessage message) {
+        return message instanceof ReplicaMessage.Replicate write
+                        && write.continuesDelete()
+                        && !shard.peers().supportsWriteOrder(node)
+                ? write.asPlainRemoval()
+                : message;
     }
 
     private ReplicaMessage hintMessage(NodeId target) {
@@ -571,7 +580,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         }
         if (tally.allResponded() || (plan.isComplete(tally) && !awaitsLateReport())) {
             finish(true);
-        } else if (shard.requests().isBusy()) {
+        } else if (shard.requests().isBusy() && !(shard.roles().isInUse(params) && awaitsLateReport())) {
             shard.meters().add(Counter.BACKGROUND_REPLICATIONS_SHED);
             finish(false);
         }
@@ -600,7 +609,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         for (NodeId node : CoordinatorReports.awaited(shard, params, tally)) {
             if (keepsWaitingFor(node)) {
                 if (reportWait.tryResend()) {
-                    shard.send(node, replicateMessage());
+                    shard.send(node, inFormFor(node, replicateMessage()));
                 }
                 return true;
             }

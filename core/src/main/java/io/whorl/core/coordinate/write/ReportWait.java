@@ -28,7 +28,7 @@ final class ReportWait {
 
     /**
      * Returns true if a delete still waits for the node. It passes over a silent or suspected node within half of its timeout.
-     * It rather times out than passes over a node that is only slow, because that node still applies updates.
+     * It never passes over a node that is only slow, because that node still applies updates.
      */
     boolean continuesForDelete(NodeId node, long deadlineNanos) {
         PeerHealth peers = shard.peers();

@@ -58,6 +58,21 @@ class UpdateAndDeleteTest extends KeyRaceFixture {
         assertValues();
     }
 
+    @Test
+    void the_second_step_of_a_batch_spares_a_value_that_was_created_after_the_delete() {
+        start(BucketOptions.builder());
+        world.loses = message -> message.to() != third && isWrite(message);
+        await(third.write(bucket, KEY, Mutation.put(WorldNode.bytes("cup"), 0), 1));
+        world.loses = message -> false;
+        world.holds = message -> message.from() == first && message.to() == second && !isWrite(message);
+        RecordingCallback<WriteResult> delete = deleteInBatch(second);
+        world.run(5);
+
+        release(List.of(delete, update("lamp", read(first, 1))));
+
+        assertValues("lamp");
+    }
+
     private RecordingCallback<WriteResult> deleteInBatch(WorldNode coordinator) {
         return writeInBatch(coordinator, DELETE);
     }

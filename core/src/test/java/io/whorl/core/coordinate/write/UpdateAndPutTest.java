@@ -87,6 +87,22 @@ class UpdateAndPutTest extends KeyRaceFixture {
     }
 
     @Test
+    void the_second_step_of_a_batch_spares_an_update_of_the_first_step() {
+        startEmpty(BucketOptions.builder());
+        world.loses = message -> message.to() == second && isWrite(message);
+        first.put(bucket, KEY, "book");
+        world.loses = message -> false;
+        world.holds = message -> message.to() == second;
+        RecordingCallback<WriteResult> batch = writeInBatch(second, PUT);
+        world.run(5);
+        assertThat(await(update("lamp+pen", read(first, 1))).failure).isNull();
+
+        release(List.of(batch));
+
+        assertValues("lamp+pen");
+    }
+
+    @Test
     void a_put_replaces_a_value_that_an_update_has_created_concurrently() {
         startEmpty(BucketOptions.builder());
 

@@ -391,7 +391,7 @@ public final class History implements HostObserver {
             return;
         }
         boolean second = isSecondStep(host, request, dot);
-        if (second && request.batch.isEmpty()) {
+        if (second && (request.batch.isEmpty() || recordWith(dot, batch).isEmpty())) {
             onRemoval(host, replica, request, dot, held, batch);
             return;
         }
@@ -435,7 +435,7 @@ public final class History implements HostObserver {
      * Returns the request that caused the current kernel event. For a batch, returns the batch's write of the given
      * key.
      */
-    private ClientRequest causeForKey(byte[] key) {
+    ClientRequest causeForKey(byte[] key) {
         ClientRequest cause = requests.get(kernel.cause());
         if (cause != null) {
             for (ClientRequest write : cause.batch) {
@@ -516,6 +516,7 @@ public final class History implements HostObserver {
         event.markHeld(host.index(), host.disk().applied() + 1);
         request.events.add(event);
         replica.add(event, key);
+        event.isRemovalOfBatch = !request.batch.isEmpty();
         event.isInBackground = request.updateReported && request.acknowledged;
         probes().hit(Probe.CONCURRENT_SIBLINGS_REMOVED);
         if (after.has(dot)) {

@@ -77,7 +77,8 @@ public final class SiblingReportTracker implements MessageObserver {
             }
             return false;
         }
-        ClientRequest request = history.cause();
+        ClientRequest request =
+                message instanceof ReplicaMessage.Replicate write ? history.causeForKey(write.key()) : history.cause();
         if (request == null || (request.context != null && !request.touches) || request.events.isEmpty()) {
             return false;
         }

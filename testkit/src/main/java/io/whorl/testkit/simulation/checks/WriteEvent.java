@@ -54,6 +54,9 @@ public final class WriteEvent {
     /** True for a put's removal of an update's result, if the put was acknowledged without waiting for it. */
     boolean isInBackground;
 
+    /** True for the second step of a batch that removes values instead of writing the batch again. */
+    boolean isRemovalOfBatch;
+
     WriteEvent(int number, Dot dot, ClientRequest request, BitSet seen, int hosts) {
         this.number = number;
         this.dot = dot;
@@ -74,7 +77,9 @@ public final class WriteEvent {
      * concurrent with the first.
      */
     boolean isRemoval() {
-        return request.batch.isEmpty() && !request.events.isEmpty() && request.events.get(0) != this;
+        return (request.batch.isEmpty() || isRemovalOfBatch)
+                && !request.events.isEmpty()
+                && request.events.get(0) != this;
     }
 
     /** Records that a host stores the write in the batch with the given sequence number. */

@@ -1,8 +1,10 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
 import io.whorl.BucketOperations;
+import io.whorl.api.Batch;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.CompositeKey;
 import io.whorl.api.Counters;
 import io.whorl.api.UnresolvedSiblingsException;
 import io.whorl.api.WhorlException;
@@ -17,6 +19,7 @@ import java.util.function.Consumer;
 final class ContendedKey {
     static final String VALUES = "stock";
     static final String COUNTERS = "quotas";
+    static final String BASKETS = "baskets";
 
     /** Few enough for a quick search and a readable report. */
     private static final int MAX_CALLS = 12;
@@ -32,6 +35,8 @@ final class ContendedKey {
         REPLACEMENTS_AND_PUTS,
         /** Plain puts, one at a time, and updates that also create and delete the key. */
         UPDATES_AND_PUTS,
+        /** Updates, and batches that put or delete the key, one at a time. */
+        UPDATES_AND_BATCHES,
         ORDERED_ADDS,
         ORDERED_ADDS_AND_DELETES,
         PLAIN_ADDS_AND_DELETES;
@@ -45,7 +50,19 @@ final class ContendedKey {
         }
 
         boolean hasPuts() {
-            return this == REPLACEMENTS_AND_PUTS || this == UPDATES_AND_PUTS;
+            return this == REPLACEMENTS_AND_PUTS || this == UPDATES_AND_PUTS || this == UPDATES_AND_BATCHES;
+        }
+    }
+
+    /** The handles of one caller. */
+    record ContendedBuckets(
+            Bucket<Long, Long> values, Counters<Long> counters, Bucket<CompositeKey<Long, Long>, Long> baskets) {
+
+        static ContendedBuckets open(BucketOperations whorl) {
+            return new ContendedBuckets(
+                    ContendedKey.values(whorl),
+                    whorl.counters(COUNTERS, Codec.int64()),
+                    whorl.bucket(BASKETS, Codec.composite(Codec.int64(), Codec.int64()), Codec.int64()));
         }
     }
 
@@ -74,16 +91,18 @@ final class ContendedKey {
         return whorl.bucket(VALUES, Codec.int64(), Codec.int64());
     }
 
-    static Counters<Long> counters(BucketOperations whorl) {
-        return whorl.counters(COUNTERS, Codec.int64());
-    }
-
     /** Makes one call of the mix, on behalf of the named caller. */
-    void call(String caller, Bucket<Long, Long> values, Counters<Long> counters, SplitMixRandom random) {
+    void call(String caller, ContendedBuckets buckets, SplitMixRandom random) {
+        Bucket<Long, Long> values = buckets.values();
+        Counters<Long> counters = buckets.counters();
         boolean overwrites = random.chance(OVERWRITE_PROBABILITY);
         // Two concurrent puts may rightly leave siblings.
         boolean mayPut = mix.hasPuts() && (lastPut == null || !lastPut.isUndecided());
-        if (mayPut && (overwrites || mix == CallMix.REPLACEMENTS_AND_PUTS && lastPut == null)) {
+        if (mix == CallMix.UPDATES_AND_BATCHES && mayPut && overwrites) {
+            writeInBatch(caller, buckets.baskets().batch(), random.chance(0.5));
+        } else if (mix == CallMix.UPDATES_AND_BATCHES) {
+            update(caller, buckets.baskets(), basketKey(), random.below(10));
+        } else if (mayPut && (overwrites || mix == CallMix.REPLACEMENTS_AND_PUTS && lastPut == null)) {
             record(caller + ": put", call -> {
                 lastPut = call;
                 call.sets(++lastValue);
@@ -101,8 +120,20 @@ final class ContendedKey {
         } else if (mix.isCounter()) {
             add(caller, counters);
         } else {
-            update(caller, values, random.below(10));
+            update(caller, values, key, random.below(10));
         }
+    }
+
+    private CompositeKey<Long, Long> basketKey() {
+        return CompositeKey.of(key, 0L);
+    }
+
+    private void writeInBatch(String caller, Batch<CompositeKey<Long, Long>, Long> batch, boolean deletes) {
+        record(caller + ": batch", call -> {
+            lastPut = call;
+            call.sets(deletes ? OrderHistory.ABSENT : ++lastValue);
+            (deletes ? batch.delete(basketKey()) : batch.put(basketKey(), lastValue)).commit();
+        });
     }
 
     private void add(String caller, Counters<Long> counters) {
@@ -120,7 +151,7 @@ final class ContendedKey {
         }
     }
 
-    private void update(String caller, Bucket<Long, Long> values, int choice) {
+    private <K> void update(String caller, Bucket<K, Long> values, K key, int choice) {
         if (choice < 3 || mix == CallMix.REPLACEMENTS_AND_PUTS) {
             record(
                     caller + ": compute",
@@ -165,11 +196,18 @@ final class ContendedKey {
         call.onAcknowledged();
     }
 
+    private List<Long> read(ContendedBuckets buckets) {
+        if (mix.isCounter()) {
+            return List.of(buckets.counters().get(key));
+        }
+        return mix == CallMix.UPDATES_AND_BATCHES
+                ? buckets.baskets().fetch(basketKey()).values()
+                : buckets.values().fetch(key).values();
+    }
+
     /** Reads the key from a settled cluster, and describes what is wrong with it, if anything. */
     Optional<String> findViolation(BucketOperations whorl) {
-        List<Long> last = mix.isCounter()
-                ? List.of(counters(whorl).get(key))
-                : values(whorl).fetch(key).values();
+        List<Long> last = read(ContendedBuckets.open(whorl));
         String problem;
         if (last.size() > 1) {
             problem = "its siblings block every update";

@@ -1,12 +1,11 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
-import io.whorl.api.Bucket;
-import io.whorl.api.Counters;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.product.scenarios.ContendedKey.CallMix;
+import io.whorl.testkit.simulation.product.scenarios.ContendedKey.ContendedBuckets;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
 import java.time.Duration;
@@ -39,17 +38,15 @@ final class OrderAfterFaults {
                 .toList();
         // A delayed message holds up the later ones on its link.
         world.sleep(Duration.ofNanos(Math.max(0, cluster.network().lastArrival() - world.now())));
-        ContendedKey.values(cluster.anyNode());
-        ContendedKey.counters(cluster.anyNode());
+        ContendedBuckets.open(cluster.anyNode());
         cluster.settle();
         List<CompletableFuture<Void>> callers = new ArrayList<>();
         for (SimulatedHost host : cluster.hosts()) {
             callers.add(world.spawn(cluster.platform(host.index()), "contender", () -> {
-                Bucket<Long, Long> values = ContendedKey.values(cluster.node(host.index()));
-                Counters<Long> counters = ContendedKey.counters(cluster.node(host.index()));
+                ContendedBuckets buckets = ContendedBuckets.open(cluster.node(host.index()));
                 for (ContendedKey key : keys) {
                     while (!key.isUsedUp()) {
-                        key.call(host.toString(), values, counters, random);
+                        key.call(host.toString(), buckets, random);
                     }
                 }
             }));

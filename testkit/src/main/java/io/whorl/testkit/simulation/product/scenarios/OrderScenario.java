@@ -1,10 +1,8 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
-import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
-import io.whorl.api.Counters;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Quorums;
 import io.whorl.api.WhorlException;
@@ -19,6 +17,7 @@ import io.whorl.testkit.simulation.product.Scenario;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.product.scenarios.ContendedKey.CallMix;
+import io.whorl.testkit.simulation.product.scenarios.ContendedKey.ContendedBuckets;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
@@ -83,6 +82,14 @@ public final class OrderScenario implements Scenario {
                 .createBucket(
                         ContendedKey.COUNTERS,
                         BucketOptions.builder().quorums(quorums).counters().build());
+        cluster.anyNode()
+                .createBucket(
+                        ContendedKey.BASKETS,
+                        BucketOptions.builder()
+                                .quorums(quorums)
+                                .conflicts(conflicts)
+                                .partitionKeys()
+                                .build());
         cluster.settle();
 
         changes = new PlannedChanges(world, cluster, this::beginBurst);
@@ -159,8 +166,7 @@ public final class OrderScenario implements Scenario {
     }
 
     private void work(Caller caller) throws InterruptedException {
-        Bucket<Long, Long> values = ContendedKey.values(caller.whorl());
-        Counters<Long> counters = ContendedKey.counters(caller.whorl());
+        ContendedBuckets buckets = ContendedBuckets.open(caller.whorl());
         String name = cluster.hosts().stream()
                 .filter(host -> cluster.platform(host.index()) == caller.platform())
                 .map(SimulatedHost::toString)
@@ -173,7 +179,7 @@ public final class OrderScenario implements Scenario {
             boolean beganOverloaded = isOverloaded;
             calls++;
             try {
-                hotKey(caller.random()).call(name, values, counters, caller.random());
+                hotKey(caller.random()).call(name, buckets, caller.random());
             } catch (WhorlException e) {
                 if (!beganOverloaded && !isOverloaded && !(e instanceof NodeClosedException)) {
                     failures.add(OrderHistory.time(world.now()) + " " + name + ": " + e);

@@ -1,0 +1,59 @@
+package io.whorl.core.coordinate.write;
+
+import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The second step of a batch in a replica that has updates: one {@link Removal} for each reported key. Writing the batch
+ * again would erase an update that has built on the first step.
+ */
+final class BatchRemovals implements Callback<WriteResult> {
+
+    private final Callback<WriteResult> caller;
+    private final WriteResult result;
+
+    /** The removals that have not succeeded yet. */
+    private int remaining;
+
+    private boolean hasFailed;
+
+    private BatchRemovals(int count, WriteResult firstStep, Callback<WriteResult> caller) {
+        this.remaining = count;
+        this.result = firstStep;
+        this.caller = caller;
+    }
+
+    /** Returns a follow-up that runs the removals at once, and succeeds when all have; empty if there are none. */
+    static Optional<LocalWrite.FollowUp> of(List<LocalWrite.FollowUp> removals, WriteResult firstStep) {
+        if (removals.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(caller -> {
+            BatchRemovals all = new BatchRemovals(removals.size(), firstStep, caller);
+            removals.forEach(removal -> removal.accept(all));
+        });
+    }
+
+    @Override
+    public void onSuccess(WriteResult removal) {
+        if (--remaining == 0) {
+            caller.onSuccess(result);
+        }
+    }
+
+    @Override
+    public void onFailure(Failure failure) {
+        if (!hasFailed) {
+            hasFailed = true;
+            caller.onFailure(failure);
+        }
+    }
+
+    @Override
+    public boolean isAwaited() {
+        return caller.isAwaited();
+    }
+}
