@@ -1,7 +1,7 @@
 package io.whorl.storage;
 
-import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageException;
+import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,8 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -27,21 +25,20 @@ import org.slf4j.LoggerFactory;
  * {@linkplain TableRepair repairs} them on a thread of its own. RocksDB accepts no write once a compaction has met a
  * damaged block, even one whose keys were deleted long ago.
  *
- * <p>Files of the meta space and of the journal are not repaired. They hold votes, promises and other state that no peer
- * can restore.
+ * <p>A block that cannot be removed may have just a {@link FlippedBit}. Any other damage is recorded in the
+ * {@link DamageMarker}.
  */
 final class DamagedTables {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedTables.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
-    private static final Pattern TABLE_NAME = Pattern.compile("(\\d+\\.sst) offset");
 
     /** Waiting for space does not count as an attempt. */
     private static final int MAX_FAILED_ATTEMPTS = 3;
 
-    /** Completes a prepared repair. */
+    /** Reopens the database, which clears the error of a compaction, and completes a prepared repair if there is one. */
     interface RepairInstaller {
         /** Returns false if the database cannot be taken out of use at the moment. */
-        boolean install(TableRepair repair) throws IOException, RocksDBException;
+        boolean install(Optional<TableRepair> repair) throws IOException, RocksDBException;
     }
 
     private final RocksHandles rocks;
@@ -53,6 +50,9 @@ final class DamagedTables {
     private final Set<String> pending = ConcurrentHashMap.newKeySet();
     private final Set<String> beyondRepair = ConcurrentHashMap.newKeySet();
     private final Map<String, Integer> failedAttempts = new HashMap<>();
+
+    /** How often a reported file was intact at a second read. */
+    private final Map<String, Integer> falseAlarms = new HashMap<>();
 
     DamagedTables(
             Path directory,
@@ -76,14 +76,26 @@ final class DamagedTables {
         }
     }
 
-    /** Waits for a running repair. */
+    /** Waits for a running repair. Damage that has stopped the node is examined first, or it would stop the next start too. */
     void stop() {
         thread.stop();
+        for (String name : pending) {
+            try {
+                Optional<LiveFileMetaData> table = loss.failure() == null ? rocks.table(name) : Optional.empty();
+                if (table.isPresent()) {
+                    correctBits(table.get())
+                            .filter(damage -> !damage.isRemovable())
+                            .ifPresent(damage -> condemn(name, damage.error().getMessage()));
+                }
+            } catch (RocksDBException e) {
+                LOG.debug("could not examine {}", name, e);
+            }
+        }
     }
 
     /** Takes note of any error. Returns true if its cause is damage whose repair will be tried. */
     boolean report(RocksDBException error) {
-        Optional<String> name = damagedTable(error).filter(table -> !beyondRepair.contains(table));
+        Optional<String> name = TableDamage.tableOf(error).filter(table -> !beyondRepair.contains(table));
         if (name.isPresent() && pending.add(name.get())) {
             LOG.warn("A table file is damaged: {}. Check the disk", error.getMessage());
             thread.wake();
@@ -93,11 +105,6 @@ final class DamagedTables {
 
     boolean isRepairPending() {
         return !pending.isEmpty();
-    }
-
-    private static Optional<String> damagedTable(RocksDBException error) {
-        Matcher name = TABLE_NAME.matcher(String.valueOf(error.getMessage()));
-        return TableFile.isCorruption(error) && name.find() ? Optional.of(name.group(1)) : Optional.empty();
     }
 
     /** Repairs the reported files, or else verifies those that are due. */
@@ -121,12 +128,16 @@ final class DamagedTables {
             return repair(name);
         } catch (RocksDBException e) {
             boolean isOlderTable =
-                    damagedTable(e).filter(other -> !other.equals(name)).isPresent();
+                    TableDamage.tableOf(e).filter(other -> !other.equals(name)).isPresent();
             boolean isIoError = e.getStatus() != null && e.getStatus().getCode() == Status.Code.IOError;
             if ((isOlderTable && report(e)) || (isIoError && mayRetry(name, e))) {
                 return false;
             }
-            giveUp(name, e.getMessage());
+            if (isIoError) {
+                giveUp(name, e.getMessage());
+            } else {
+                condemn(name, e.getMessage());
+            }
         } catch (IOException | RuntimeException e) {
             if (mayRetry(name, e)) {
                 return false;
@@ -144,21 +155,52 @@ final class DamagedTables {
 
     private boolean repair(String name) throws IOException, RocksDBException {
         Optional<LiveFileMetaData> table = rocks.table(name);
-        Optional<Space> space = table.flatMap(RocksHandles::spaceOf).filter(found -> found != Space.META);
-        if (space.isEmpty()) {
-            giveUp(name, "only files of records, dot logs and hints can be");
+        if (table.isEmpty()) {
+            giveUp(name, "it is not part of the database");
             return true;
+        }
+        if (!hasSpaceToReopen(0)) {
+            return false;
+        }
+        Optional<TableDamage> damage = correctBits(table.get());
+        if (damage.isEmpty()) {
+            return reopenForIntactFile(name);
+        }
+        if (!damage.get().isRemovable()) {
+            throw damage.get().error();
         }
         if (!hasSpaceToReopen(table.get().size())) {
             return false;
         }
-        try (TableRepair repair = new TableRepair(rocks, table.get(), space.get())) {
-            if (!repair.prepare()) {
-                giveUp(name, "a second read found no damage, so the disk or the memory is unreliable");
-                return true;
-            }
-            return hasSpaceToReopen(0) && installer.install(repair);
+        try (TableRepair repair = new TableRepair(
+                rocks, table.get(), RocksHandles.spaceOf(table.get()).orElseThrow())) {
+            return repair.prepare()
+                    ? hasSpaceToReopen(0) && installer.install(Optional.of(repair))
+                    : reopenForIntactFile(name);
         }
+    }
+
+    /** Returns the damage that remains. */
+    private Optional<TableDamage> correctBits(LiveFileMetaData table) throws RocksDBException {
+        for (int corrections = 0; ; corrections++) {
+            Optional<TableDamage> damage = TableDamage.find(rocks, table);
+            if (damage.isEmpty()
+                    || damage.get().isRemovable()
+                    || corrections == StartupScrub.MAX_CORRECTIONS
+                    || !FlippedBit.correct(rocks.pathOf(table), damage.get().error())) {
+                return damage;
+            }
+        }
+    }
+
+    private boolean reopenForIntactFile(String name) throws IOException, RocksDBException {
+        if (falseAlarms.getOrDefault(name, 0) == MAX_FAILED_ATTEMPTS) {
+            giveUp(name, "its damage keeps returning, so the disk or the memory is unreliable");
+            return true;
+        }
+        boolean reopened = installer.install(Optional.empty());
+        falseAlarms.merge(name, reopened ? 1 : 0, Integer::sum);
+        return reopened;
     }
 
     /** Reopening the database flushes its memtables. */
@@ -167,6 +209,12 @@ final class DamagedTables {
                 otherBytes + rocks.db().getAggregatedLongProperty(PurgeCompactor.MEMTABLE_BYTES_PROPERTY));
     }
 
+    private void condemn(String name, String reason) {
+        new DamageMarker(rocks.database()).write(name, reason);
+        beyondRepair.add(name);
+    }
+
+    /** Ends the attempts until the next start. */
     private void giveUp(String name, String reason) {
         beyondRepair.add(name);
         if (Files.notExists(rocks.database().resolve(name))) {

@@ -4,6 +4,7 @@ import io.whorl.storage.directory.SyncedFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,7 +74,11 @@ final class RepairedTables {
         Files.deleteIfExists(list);
     }
 
-    private List<String> names() throws IOException {
-        return exist() ? Files.readAllLines(list, StandardCharsets.ISO_8859_1) : List.of();
+    List<String> names() throws IOException {
+        try {
+            return Files.readAllLines(list, StandardCharsets.ISO_8859_1);
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
     }
 }

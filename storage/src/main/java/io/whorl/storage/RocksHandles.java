@@ -207,7 +207,7 @@ final class RocksHandles implements AutoCloseable {
     /** Returns the table file with this name, unless it is obsolete. */
     Optional<LiveFileMetaData> table(String name) {
         return db.getLiveFilesMetaData().stream()
-                .filter(table -> pathOf(table).endsWith(name))
+                .filter(table -> pathOf(table).getFileName().toString().equals(name))
                 .findAny();
     }
 

@@ -28,6 +28,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -207,7 +208,7 @@ public final class RocksStorageEngine implements StorageEngine {
         Path database = nativePath.path().resolve(data.database().getFileName());
         boolean create = !Files.exists(data.durableMarker());
         try {
-            return RocksHandles.open(database, options, memory, create);
+            return StartupScrub.open(database, options, memory, create);
         } catch (RocksDBException e) {
             StorageException failure = data.errors().translateOpen(e);
             if (failure.kind() != StorageErrorType.CORRUPTION) {
@@ -453,8 +454,8 @@ public final class RocksStorageEngine implements StorageEngine {
         }
     }
 
-    /** Installs a repaired file while all other calls wait. Returns false if the engine stays in use. */
-    private boolean install(TableRepair repair) throws IOException, RocksDBException {
+    /** Reopens the database, with a repaired file if any, while all other calls wait. Returns false if the engine stays in use. */
+    private boolean install(Optional<TableRepair> repair) throws IOException, RocksDBException {
         if (!watcher.checkIntact() || !suspendCalls()) {
             return false;
         }
@@ -464,7 +465,11 @@ public final class RocksStorageEngine implements StorageEngine {
                     throw syncs.failure();
                 }
                 synchronized (watcher) {
-                    upkeep.runOffline(() -> repair.install(this, fence));
+                    upkeep.runOffline(() -> {
+                        if (repair.isPresent()) {
+                            repair.get().install(this, fence);
+                        }
+                    });
                 }
             }
             repairOverdue = false;
@@ -643,7 +648,12 @@ public final class RocksStorageEngine implements StorageEngine {
                 new DataDirectory(Path.of(directory).toAbsolutePath().normalize());
         try (Checkpoint checkpoint = Checkpoint.create(rocks.db())) {
             copy.beginCheckpoint();
+            // Read first: the list is deleted once its files have been rewritten.
+            List<String> repaired = new RepairedTables(rocks.database()).names();
             checkpoint.createCheckpoint(copy.database().toString());
+            for (String name : repaired) {
+                new RepairedTables(copy.database()).add(copy.database().resolve(name));
+            }
             copy.completeCheckpoint();
         } catch (RocksDBException e) {
             throw errors.translateWrite("writing a checkpoint", e);

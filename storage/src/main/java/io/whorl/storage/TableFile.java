@@ -8,6 +8,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -24,14 +26,19 @@ import org.rocksdb.Status;
  */
 final class TableFile implements AutoCloseable {
     /** Type 4 is XXH3, whose stored value is the computed one plus a constant of the block. */
-    private static final Pattern MISMATCH = Pattern.compile(
+    static final Pattern MISMATCH = Pattern.compile(
             "checksum mismatch: stored[^=]*= (\\d+), computed = (\\d+), type = 4 .* offset (\\d+) size (\\d+)");
 
     /** Each block costs two passes over the file. A disk that damages more has to be replaced. */
     private static final int MAX_DAMAGED_BLOCKS = 256;
 
     private final Path path;
-    private final Options options = new Options();
+
+    /** Without a filter policy, RocksDB would not read the partitions of a file's filter. */
+    private final BloomFilter filter = new BloomFilter();
+
+    private final Options options =
+            new Options().setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(filter));
     private final ReadOptions readOptions = new ReadOptions().setFillCache(false);
     private final SstFileReader reader = new SstFileReader(options);
 
@@ -61,6 +68,15 @@ final class TableFile implements AutoCloseable {
         return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
     }
 
+    static RocksDBException corruption(String message) {
+        return new RocksDBException(message, new Status(Status.Code.Corruption, Status.SubCode.None, message));
+    }
+
+    /** Returns the size of the data blocks, with which the file begins. */
+    long dataBytes() throws RocksDBException {
+        return reader.getTableProperties().getDataSize();
+    }
+
     /** Reads all blocks, and throws if one does not match its checksum. */
     void verify() throws RocksDBException {
         reader.verifyChecksum();
@@ -75,7 +91,7 @@ final class TableFile implements AutoCloseable {
         if (!reader.getTableProperties().getCompressionName().equals("LZ4")) {
             throw new RocksDBException("only files with LZ4 compression can be repaired");
         }
-        long dataBytes = reader.getTableProperties().getDataSize();
+        long dataBytes = dataBytes();
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             long emptied = -1;
             for (int pass = 0; ; pass++) {
@@ -186,5 +202,6 @@ final class TableFile implements AutoCloseable {
         reader.close();
         readOptions.close();
         options.close();
+        filter.close();
     }
 }

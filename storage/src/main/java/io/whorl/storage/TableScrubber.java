@@ -39,7 +39,7 @@ final class TableScrubber {
             for (LiveFileMetaData table : rocks.db().getLiveFilesMetaData()) {
                 Path file = rocks.pathOf(table);
                 if (numberOf(file) % TURNS == lastTurn % TURNS) {
-                    verify(file, onError);
+                    verify(table, onError);
                     verified = true;
                 }
             }
@@ -47,9 +47,9 @@ final class TableScrubber {
         }
     }
 
-    private static void verify(Path file, Consumer<RocksDBException> onError) {
-        try (TableFile table = new TableFile(file)) {
-            table.verify();
+    private void verify(LiveFileMetaData table, Consumer<RocksDBException> onError) {
+        try {
+            TableDamage.find(rocks, table).map(TableDamage::error).ifPresent(onError);
         } catch (RocksDBException e) {
             onError.accept(e);
         }

@@ -81,7 +81,8 @@ public final class MembershipHost implements MembershipContext {
                         options.find(NodeOptions.FOUNDING_NODES),
                         options.get(NodeOptions.PARTITIONS),
                         options.nanos(NodeOptions.DISCOVERY_INTERVAL),
-                        options.find(NodeOptions.REPLACES)));
+                        options.find(NodeOptions.REPLACES),
+                        options.find(NodeOptions.REJOINS)));
         this.failureDetector = new FailureDetectorHost(context, table, shards, hintBudget, lane);
         this.removal = new AutomaticRemoval(context, this, cluster.losses(), table, lane);
         this.retirement = new RetirementHost(context, connections, outbox, shards, lane, membership);

@@ -10,6 +10,7 @@ import io.whorl.core.handoff.HintOptions;
 import io.whorl.core.keyindex.KeyIndexLimits;
 import io.whorl.core.liveness.LivenessSettings;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.SkippedTime;
@@ -65,6 +66,9 @@ public final class NodeOptions {
 
     /** The lost member whose slots this node takes when it joins. */
     public static final ConfigOption<NodeId> REPLACES = ConfigOption.optional("replaces");
+
+    /** The only cluster that the node may join, because it has set aside a damaged database of that cluster. Set by the host. */
+    public static final ConfigOption<ClusterId> REJOINS = ConfigOption.optional("rejoins");
 
     /** Whether the node's data survives a restart. Set by the host. */
     public static final ConfigOption<Boolean> PERSISTENT = of("persistent", true);

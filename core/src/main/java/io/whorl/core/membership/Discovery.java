@@ -113,9 +113,26 @@ final class Discovery {
         if (currentState.isAdopting()) {
             return "this node has bootstrapped or found the cluster, and is writing the cluster's state to its storage";
         }
-        return deferralReason
-                .or(() -> rejection.map(reason -> "a connection to another node was rejected: " + reason))
-                .orElseGet(() -> election.waitingFor(context::isConnected));
+        return purpose()
+                + deferralReason
+                        .or(() -> rejection.map(reason -> "a connection to another node was rejected: " + reason))
+                        .orElseGet(() -> settings.rejoins()
+                                .map(cluster -> "no member of cluster " + cluster + " has responded")
+                                .orElseGet(() -> election.waitingFor(context::isConnected)));
+    }
+
+    private String purpose() {
+        return settings.rejoins().isPresent()
+                ? "the node's database is damaged, so it asks to be rebuilt as a new node. The database is kept, because "
+                : "";
+    }
+
+    /** A node that has had a cluster neither votes for a new one, nor tells others that there is none. */
+    boolean ignores(ClusterMessage message) {
+        return settings.rejoins().isPresent()
+                && (message instanceof DiscoverCluster
+                        || message instanceof ClusterMessage.StillDiscovering
+                        || message instanceof ClusterMessage.Vote);
     }
 
     boolean isRejected() {
@@ -158,7 +175,10 @@ final class Discovery {
      * first waits for the other contact points or for a timeout: they may belong to a different cluster.
      */
     private void sendJoinRequests() {
-        List<Contact> contacts = context.contacts();
+        List<Contact> contacts = context.contacts().stream()
+                .filter(contact ->
+                        settings.rejoins().isEmpty() || settings.rejoins().equals(contact.cluster()))
+                .toList();
         Map<ClusterId, List<Address>> clusters = new TreeMap<>();
         contacts.forEach(contact -> contact.cluster()
                 .ifPresent(cluster -> clusters.computeIfAbsent(cluster, id -> new ArrayList<>())
@@ -318,6 +338,7 @@ final class Discovery {
 
     private void bootstrapIfPossible() {
         if (currentState.isAdopting()
+                || settings.rejoins().isPresent()
                 || !election.canBootstrap(hasWaitedLongEnough(), context::isConnected, context.contacts())) {
             return;
         }
@@ -356,6 +377,6 @@ final class Discovery {
 
     private void fail(String reason) {
         ended = true;
-        context.failStart(reason);
+        context.failStart(purpose() + reason);
     }
 }

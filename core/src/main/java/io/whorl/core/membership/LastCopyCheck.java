@@ -7,6 +7,7 @@ import io.whorl.core.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /**
  * Checks whether the cluster may give up a member although no operator has declared it lost. A member that stays away,
@@ -56,6 +57,18 @@ public final class LastCopyCheck {
         return objection(state, member, assumePersistent, context, LastCopyCheck::needsOfKeysAndWrites);
     }
 
+    /** Predicts how the cluster would respond if a member with a data directory started without its data. */
+    public static Optional<Objection> objectionToSelfReplacement(
+            ClusterState state, NodeId member, Predicate<NodeId> isResponsive) {
+        List<NodeId> voters =
+                state.voters().stream().filter(voter -> !voter.equals(member)).toList();
+        int majority = state.voters().size() / 2 + 1;
+        if (voters.stream().filter(isResponsive).count() < majority) {
+            return Optional.of(new Objection("is needed for a majority of the voters", voters.size() < majority));
+        }
+        return objection(state, member, isResponsive, LastCopyCheck::needsOfKeysAndWrites);
+    }
+
     private static Optional<Objection> objection(
             ClusterState state,
             NodeId member,
@@ -65,6 +78,14 @@ public final class LastCopyCheck {
         if (!context.isPersistent(member).orElse(assumePersistent)) {
             return Optional.empty();
         }
+        return objection(state, member, context::isResponsive, needs);
+    }
+
+    private static Optional<Objection> objection(
+            ClusterState state,
+            NodeId member,
+            Predicate<NodeId> isResponsive,
+            BiFunction<BucketDefinition, ReplicaSlots, List<ReplicaNeed>> needs) {
         Optional<Objection> temporary = Optional.empty();
         for (BucketDefinition bucket : state.buckets()) {
             for (int partition = 0; partition < state.ring().partitions(); partition++) {
@@ -75,14 +96,14 @@ public final class LastCopyCheck {
                 List<NodeId> others = slots.readers().stream()
                         .filter(node -> !node.equals(member))
                         .toList();
-                long responsive = others.stream().filter(context::isResponsive).count();
+                long responsive = others.stream().filter(isResponsive).count();
                 for (ReplicaNeed need : needs.apply(bucket, slots)) {
                     if (slots.readSlotCount() <= need.replicas()) {
                         return Optional.of(new Objection(need.reason(), true));
                     }
                     if (temporary.isEmpty() && responsive < need.replicas()) {
-                        temporary = Optional.of(
-                                new Objection(need.reason() + " while " + obstacle(state, others, context), false));
+                        temporary = Optional.of(new Objection(
+                                need.reason() + " while " + obstacle(state, others, isResponsive), false));
                     }
                 }
             }
@@ -112,9 +133,9 @@ public final class LastCopyCheck {
         return List.of(keys, new ReplicaNeed(slots.readSlotCount() - slots.writeQuorum() + 1, reason));
     }
 
-    private static String obstacle(ClusterState state, List<NodeId> others, MembershipContext context) {
+    private static String obstacle(ClusterState state, List<NodeId> others, Predicate<NodeId> isResponsive) {
         List<String> missing = others.stream()
-                .filter(node -> !context.isResponsive(node))
+                .filter(isResponsive.negate())
                 .map(state::describe)
                 .toList();
         return missing.isEmpty()

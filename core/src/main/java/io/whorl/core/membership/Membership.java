@@ -12,6 +12,7 @@ import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RecoveryMessage;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.RandomSource;
@@ -74,6 +75,7 @@ public final class Membership {
      * @param partitions Q, the number of partitions, if this node bootstraps the cluster
      * @param discoveryInterval the initial interval between discovery attempts, in nanoseconds
      * @param replaces the lost member that this node replaces when it joins, if configured
+     * @param rejoins the only cluster that this node may join, if any; the node then takes no part in a bootstrap
      */
     public record MembershipSettings(
             String clusterName,
@@ -81,7 +83,8 @@ public final class Membership {
             Optional<Integer> bootstrapNodes,
             int partitions,
             long discoveryInterval,
-            Optional<NodeId> replaces) {}
+            Optional<NodeId> replaces,
+            Optional<ClusterId> rejoins) {}
 
     public Membership(
             MembershipContext context,
@@ -189,7 +192,9 @@ public final class Membership {
     }
 
     private void onMessageDuringDiscovery(NodeId from, ClusterMessage message) {
-        if (message instanceof DiscoverCluster joinRequest) {
+        if (discovery.ignores(message)) {
+            LOG.debug("Node {} takes no part in a bootstrap, and ignores {} from node {}", self.id(), message, from);
+        } else if (message instanceof DiscoverCluster joinRequest) {
             discovery.onJoinRequest(from, joinRequest);
         } else if (message instanceof ClusterMessage.StillDiscovering response) {
             discovery.onStillDiscovering(from, response);

@@ -104,6 +104,11 @@ public final class MembershipStore {
                 known -> batch.put(Space.META, STATE, ChecksumEnvelope.seal(FORMAT, ClusterStateCodec.encode(known))));
     }
 
+    /** Returns true if a cluster state is stored, even one that this version cannot decode. */
+    public boolean hasState() {
+        return read(STATE).isPresent();
+    }
+
     /** Returns the newest stored cluster state. */
     public Optional<ClusterState> state() {
         return read(STATE).map(ClusterStateCodec::decode);

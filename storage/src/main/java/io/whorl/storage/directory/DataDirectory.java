@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The layout of a node's data directory. The file {@code FORMAT} identifies the directory as Whorl's and holds the
@@ -22,6 +24,8 @@ import java.util.regex.Pattern;
  * Whorl. {@link DirectoryLock} ensures that only one node uses the directory.
  */
 public final class DataDirectory {
+    private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+
     /** The layout version that this code writes, and the newest one that it can read. */
     static final int VERSION = 1;
 
@@ -102,7 +106,10 @@ public final class DataDirectory {
                                 + " taken and would forget them, so no node can start from it. "
                                 + StorageException.REPLACE_NODE);
             }
-            if (Files.exists(format)) {
+            if (hasLostFormat()) {
+                LOG.warn("{} is missing or damaged, and will be rewritten. Check the disk", format);
+                writeFormat(format);
+            } else if (Files.exists(format)) {
                 checkFormat(format);
             } else {
                 checkEmpty();
@@ -117,10 +124,25 @@ public final class DataDirectory {
         }
     }
 
+    /** The other files identify the directory as Whorl's. A higher version is never taken for damage. */
+    private boolean hasLostFormat() throws IOException {
+        if (!Files.exists(durableMarker()) || !Files.exists(openMarker()) || !Files.isDirectory(database())) {
+            return false;
+        }
+        if (Files.notExists(format())) {
+            return true;
+        }
+        Matcher line = formatLine(format());
+        return !line.matches() || Integer.parseInt(line.group(1)) < 1;
+    }
+
+    private static Matcher formatLine(Path format) throws IOException {
+        return FORMAT_LINE.matcher(
+                Files.size(format) > MAX_FORMAT_BYTES ? "" : Files.readString(format, StandardCharsets.ISO_8859_1));
+    }
+
     private void checkFormat(Path format) throws IOException {
-        String text =
-                Files.size(format) > MAX_FORMAT_BYTES ? "" : Files.readString(format, StandardCharsets.ISO_8859_1);
-        Matcher line = FORMAT_LINE.matcher(text);
+        Matcher line = formatLine(format);
         if (!line.matches()) {
             throw unusable(
                     "has a file " + FORMAT + " that Whorl did not write; use another directory, or restore the file");

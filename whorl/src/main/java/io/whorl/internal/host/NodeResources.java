@@ -1,5 +1,6 @@
 package io.whorl.internal.host;
 
+import io.whorl.core.config.Config;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.Transport;
 import io.whorl.internal.lane.LaneGroup;
@@ -14,8 +15,10 @@ import org.slf4j.LoggerFactory;
  * @param lanes the lanes that run the node's tasks
  * @param transport the connection to other nodes; empty for a node that does not listen
  * @param storage the storage engine
+ * @param replacement what replaces a damaged database; empty for a node without a data directory
  */
-public record NodeResources(LaneGroup lanes, Optional<Transport> transport, StorageEngine storage) {
+public record NodeResources(
+        LaneGroup lanes, Optional<Transport> transport, StorageEngine storage, Optional<SelfReplacement> replacement) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeResources.class);
 
     /** Rejects null components. */
@@ -23,13 +26,24 @@ public record NodeResources(LaneGroup lanes, Optional<Transport> transport, Stor
         Objects.requireNonNull(lanes, "lanes");
         Objects.requireNonNull(transport, "transport");
         Objects.requireNonNull(storage, "storage");
+        Objects.requireNonNull(replacement, "replacement");
+    }
+
+    /** Creates the resources of a node that never replaces its storage. */
+    public NodeResources(LaneGroup lanes, Optional<Transport> transport, StorageEngine storage) {
+        this(lanes, transport, storage, Optional.empty());
+    }
+
+    /** See {@link SelfReplacement#configure}. */
+    public Config configure(Config options) {
+        return replacement.map(own -> own.configure(options)).orElse(options);
     }
 
     /** Closes all resources. A failure is logged, and does not prevent the others from being closed. */
     public void close() {
         transport.ifPresent(open -> closeLogged("the transport", open::close));
         closeLogged("the lanes", lanes::close);
-        closeLogged("the storage", storage::close);
+        closeLogged("the storage", () -> replacement.ifPresentOrElse(own -> own.close(storage), storage::close));
     }
 
     private static void closeLogged(String description, Runnable close) {

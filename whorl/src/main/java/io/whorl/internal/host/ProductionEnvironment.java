@@ -2,6 +2,8 @@ package io.whorl.internal.host;
 
 import io.whorl.api.StartFailedException;
 import io.whorl.core.config.Config;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.ring.Address;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.Transport;
 import io.whorl.internal.HostOptions;
@@ -44,14 +46,21 @@ final class ProductionEnvironment implements NodeEnvironment {
         } else {
             network.run();
         }
+        Optional<SelfReplacement> replacement;
         StorageEngine storage;
         try {
-            storage = storage(config);
+            replacement =
+                    config.find(HostOptions.DATA_DIRECTORY).map(directory -> new SelfReplacement(config, directory));
+            storage = replacement
+                    .map(own -> own.open(() -> address(config, network)))
+                    .orElseGet(() -> new HeapStorageEngine().limitTo(HostOptions.heapLimit(config)));
         } catch (Throwable e) {
             try {
                 awaitTransport(network).ifPresent(Transport::close);
             } catch (Throwable second) {
-                e.addSuppressed(second);
+                if (second != e) {
+                    e.addSuppressed(second);
+                }
             }
             throw e;
         }
@@ -64,7 +73,7 @@ final class ProductionEnvironment implements NodeEnvironment {
         }
         try {
             LaneGroup lanes = lanes(config, threads.apply("lane"), failures, transport);
-            return new NodeResources(lanes, transport.map(Transport.class::cast), storage);
+            return new NodeResources(lanes, transport.map(Transport.class::cast), storage, replacement);
         } catch (Throwable e) {
             // For example, the system cannot create any more threads.
             try (storage) {
@@ -133,9 +142,8 @@ final class ProductionEnvironment implements NodeEnvironment {
         return cause instanceof RuntimeException runtime ? runtime : new IllegalStateException(cause);
     }
 
-    private static StorageEngine storage(Config config) {
-        return config.find(HostOptions.DATA_DIRECTORY)
-                .map(directory -> config.get(HostOptions.MEMORY).storage(directory))
-                .orElseGet(() -> new HeapStorageEngine().limitTo(HostOptions.heapLimit(config)));
+    private static Optional<Address> address(Config config, FutureTask<Optional<NettyTransport>> network) {
+        return awaitTransport(network)
+                .map(transport -> config.find(NodeOptions.ADVERTISE).orElseGet(transport::address));
     }
 }

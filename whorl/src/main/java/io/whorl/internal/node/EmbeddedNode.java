@@ -114,7 +114,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         this.subscribers = new EventSubscribers(callbacks);
         RandomSource random = environment.random();
         this.node = Node.create(
-                environment.tune(HostOptions.withDerivedOptions(config, address)
+                environment.tune(HostOptions.withDerivedOptions(resources.configure(config), address)
                         .with(NodeOptions.PERSISTENT, environment.isPersistent(config))),
                 new Ports(
                         resources.lanes().cluster(),

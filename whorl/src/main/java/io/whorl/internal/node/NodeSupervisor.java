@@ -65,6 +65,7 @@ final class NodeSupervisor {
     private final CompletableFuture<Whorl> ready = new CompletableFuture<>();
     private final Lane lane;
     private final long openedAt;
+    private final Optional<ReplacementMonitor> replacement;
 
     /** @param admitted completed when the node has become a member */
     NodeSupervisor(
@@ -89,6 +90,8 @@ final class NodeSupervisor {
         this.admitted = admitted;
         this.lane = resources.lanes().cluster();
         this.openedAt = lane.nanoTime();
+        this.replacement =
+                resources.replacement().map(own -> new ReplacementMonitor(own, node.monitor(), lane, this::onDamaged));
     }
 
     /** @throws StartFailedException if the protocol cannot start; the node is then closed */
@@ -169,6 +172,7 @@ final class NodeSupervisor {
                 state.members().stream()
                         .map(member -> member.id() + "@" + member.address())
                         .toList());
+        replacement.ifPresent(ReplacementMonitor::start);
         admitted.complete(state);
         rollingRestart.start();
         // A member that was removed while it was down must learn that before the application writes to it.
@@ -214,6 +218,12 @@ final class NodeSupervisor {
         stopFromWithin(new StopReason(left ? StopReason.Kind.LEFT : StopReason.Kind.REMOVED, reason, Optional.empty()));
     }
 
+    private void onDamaged(StorageException damage) {
+        if (shutdown.reason() == null) {
+            onFatalError("node " + node.id() + " stops itself: " + damage.getMessage(), damage);
+        }
+    }
+
     void onFatalError(String reason, Throwable cause) {
         // The message explains a storage failure, but a broken invariant needs its stack trace.
         if (cause instanceof StorageException) {
@@ -228,13 +238,13 @@ final class NodeSupervisor {
     // ---- stopping
 
     void close(Duration drain) {
-        shutdown.stop(new StopReason(StopReason.Kind.CLOSED, "closed", Optional.empty()), drain, this::failReady);
+        shutdown.stop(new StopReason(StopReason.Kind.CLOSED, "closed", Optional.empty()), drain, this::onStopping);
         // Wait even if another call initiated the shutdown.
         shutdown.await();
     }
 
     void stop(StopReason reason) {
-        shutdown.stop(reason, reason.kind() == StopReason.Kind.LEFT ? DRAIN_TIMEOUT : Duration.ZERO, this::failReady);
+        shutdown.stop(reason, reason.kind() == StopReason.Kind.LEFT ? DRAIN_TIMEOUT : Duration.ZERO, this::onStopping);
         shutdown.await();
     }
 
@@ -251,6 +261,11 @@ final class NodeSupervisor {
         LOG.error("a task of node {} at {} threw an exception; the node stops itself", node.id(), address, thrown);
         stopFromWithin(
                 new StopReason(StopReason.Kind.FAILED, "a task of the node threw " + thrown, Optional.of(thrown)));
+    }
+
+    private void onStopping(StopReason reason) {
+        failReady(reason);
+        replacement.ifPresent(ReplacementMonitor::noteState);
     }
 
     private void failReady(StopReason reason) {

@@ -95,7 +95,7 @@ final class RebuildMonitor {
                     node.id(),
                     slotsLeft);
         }
-        boolean stuck = now - progressAt >= STALL_TIMEOUT_NANOS && !allMembersReachable(state);
+        boolean stuck = now - progressAt >= STALL_TIMEOUT_NANOS && !allMembersReachable(node, state);
         if (stuck || now - deadline >= 0) {
             LOG.warn(
                     "node {} is ready without its share of the data: {} slots are left to rebuild{}. Do not stop"
@@ -109,7 +109,7 @@ final class RebuildMonitor {
         lane.schedule(delayNanos, () -> poll(Math.min(MAX_POLL_NANOS, 2 * delayNanos)));
     }
 
-    private boolean allMembersReachable(ClusterState state) {
+    static boolean allMembersReachable(NodeMonitor node, ClusterState state) {
         return state.members().stream()
                 .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
                 .allMatch(member -> node.isReachable(member.id()));

@@ -1,0 +1,146 @@
+package io.whorl.storage.directory;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The damaged databases that a node has set aside in order to start with an empty one. Each is a complete data directory
+ * named {@code damaged-<number>} within the node's own.
+ *
+ * <p>Every change takes effect with one rename of a {@code rocks} directory, so a crash leaves no database in part.
+ */
+public final class SetAsideDatabases {
+    private static final String PREFIX = "damaged-";
+    private static final Pattern NAME = Pattern.compile(PREFIX + "\\d{1,9}");
+
+    /** The name of a database that is being deleted. */
+    private static final String DISCARDED = "discarded";
+
+    private final DataDirectory data;
+
+    public SetAsideDatabases(DataDirectory data) {
+        this.data = data;
+    }
+
+    /** Returns the databases, oldest first. */
+    public List<Path> databases() {
+        return directories().stream()
+                .map(DataDirectory::database)
+                .filter(Files::exists)
+                .toList();
+    }
+
+    /** Returns the database that was set aside last. */
+    public Optional<Path> latest() {
+        return databases().stream().reduce((older, newer) -> newer);
+    }
+
+    /** Moves the node's closed database aside, so that the next engine creates a new one. */
+    public void setAside() throws IOException {
+        if (!Files.isDirectory(data.database(), LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException(data.database() + " is a link, so its replacement might be on another volume");
+        }
+        DirectoryLock lock = DirectoryLock.acquire(data.path());
+        try (lock) {
+            int number = directories().stream()
+                            .mapToInt(SetAsideDatabases::numberOf)
+                            .max()
+                            .orElse(0)
+                    + 1;
+            DataDirectory aside =
+                    new DataDirectory(Files.createDirectory(data.path().resolve(PREFIX + number)));
+            SyncedFiles.syncDirectory(data.path());
+            copyMarkers(data, aside);
+            move(data.database(), aside.database());
+            Files.deleteIfExists(data.durableMarker());
+            SyncedFiles.syncDirectory(data.path());
+        }
+    }
+
+    /** Undoes the last {@link #setAside}, and deletes the closed database that was created since. */
+    public void putBack() throws IOException {
+        DirectoryLock lock = DirectoryLock.acquire(data.path());
+        try (lock) {
+            DataDirectory aside = new DataDirectory(latest().orElseThrow().getParent());
+            if (Files.exists(data.database())) {
+                move(data.database(), aside.path().resolve(DISCARDED));
+            }
+            copyMarkers(aside, data);
+            move(aside.database(), data.database());
+            while (Files.exists(aside.path())) {
+                deleteOneFile(aside.path());
+            }
+        }
+    }
+
+    /** Gives up one of the {@link #databases}. Its files are left to {@link #deleteDiscardedFile}. */
+    public void discard(Path database) throws IOException {
+        move(database, database.resolveSibling(DISCARDED));
+    }
+
+    /** Deletes one file of a discarded database. Returns false if none was left. */
+    public boolean deleteDiscardedFile() throws IOException {
+        for (DataDirectory aside : directories()) {
+            if (Files.notExists(aside.database())) {
+                deleteOneFile(aside.path());
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns true if there is neither a database nor the remainder of one. */
+    public boolean isEmpty() {
+        return directories().isEmpty();
+    }
+
+    private static void deleteOneFile(Path path) throws IOException {
+        String[] names = Files.isSymbolicLink(path) ? null : path.toFile().list();
+        if (names == null || names.length == 0) {
+            Files.delete(path);
+        } else {
+            deleteOneFile(path.resolve(names[0]));
+        }
+    }
+
+    /** A directory without {@code FORMAT} may be anyone's, so nothing in it counts. */
+    private List<DataDirectory> directories() {
+        String[] names = Files.exists(data.format()) ? data.path().toFile().list() : null;
+        return Stream.ofNullable(names)
+                .flatMap(Arrays::stream)
+                .filter(NAME.asMatchPredicate())
+                .map(name -> new DataDirectory(data.path().resolve(name)))
+                .sorted(Comparator.comparingInt(SetAsideDatabases::numberOf))
+                .toList();
+    }
+
+    private static int numberOf(DataDirectory aside) {
+        return Integer.parseInt(aside.path().getFileName().toString().substring(PREFIX.length()));
+    }
+
+    private static void copyMarkers(DataDirectory from, DataDirectory to) throws IOException {
+        for (Path marker : List.of(from.format(), from.durableMarker(), from.openMarker())) {
+            Path copy = to.path().resolve(marker.getFileName());
+            if (Files.exists(marker)) {
+                SyncedFiles.replace(copy, copy.resolveSibling(copy.getFileName() + ".new"), Files.readAllBytes(marker));
+            } else {
+                Files.deleteIfExists(copy);
+            }
+        }
+    }
+
+    private static void move(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        SyncedFiles.syncDirectory(to.getParent());
+        SyncedFiles.syncDirectory(from.getParent());
+    }
+}

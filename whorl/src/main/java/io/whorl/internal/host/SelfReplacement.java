@@ -1,0 +1,220 @@
+package io.whorl.internal.host;
+
+import io.whorl.core.config.Config;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.membership.LastCopyCheck;
+import io.whorl.core.membership.MembershipStore;
+import io.whorl.core.ring.Address;
+import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.StorageException.StorageErrorType;
+import io.whorl.core.spi.StorageFailure;
+import io.whorl.core.state.ClusterState;
+import io.whorl.core.version.ByteWriter;
+import io.whorl.internal.HostOptions;
+import io.whorl.storage.directory.DamageMarker;
+import io.whorl.storage.directory.DataDirectory;
+import io.whorl.storage.directory.SealedFile;
+import io.whorl.storage.directory.SetAsideDatabases;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a member whose database is damaged beyond repair start as a new node at its own address.
+ *
+ * <p>Such a member may have lost votes and promises, so it must not continue under its identity. It sets the database
+ * aside, and asks to join like any node with an empty directory. The cluster agrees only if the other members have all
+ * data ({@link LastCopyCheck}). A node that ends before it is admitted puts the database back.
+ */
+public final class SelfReplacement {
+    private static final Logger LOG = LoggerFactory.getLogger(SelfReplacement.class);
+
+    /**
+     * Makes the next start use a damaged database that still opens. The cluster may need this member, for example to
+     * replace another one first.
+     */
+    private static final String NOT_ADMITTED = "NOT-ADMITTED";
+
+    private final Config config;
+    private final Path directory;
+    private final Path database;
+    private final SetAsideDatabases setAside;
+
+    /** Present if this incarnation has started in the place of a damaged member. */
+    private Optional<RejoinNote> rejoining = Optional.empty();
+
+    private Optional<RejoinNote> storedNote = Optional.empty();
+    private ClusterState notedState;
+
+    SelfReplacement(Config config, Path directory) {
+        DataDirectory data = new DataDirectory(directory.toAbsolutePath().normalize());
+        this.config = config;
+        this.directory = directory;
+        this.database = data.database();
+        this.setAside = new SetAsideDatabases(data);
+    }
+
+    /**
+     * Opens the node's database, or an empty one in the place of a damaged one.
+     *
+     * @param address returns the address at which the other nodes reach this one, if any
+     */
+    StorageEngine open(Supplier<Optional<Address>> address) {
+        if (Files.notExists(database) && setAside.latest().isPresent()) {
+            putBack(); // A crash has interrupted a move.
+        }
+        StorageEngine engine;
+        try {
+            engine = openEngine();
+        } catch (StorageException e) {
+            if (e.kind() != StorageErrorType.CORRUPTION) {
+                throw e;
+            }
+            return replace(ownNote(address).orElseThrow(() -> e), e);
+        }
+        try {
+            return keepOrReplace(engine, address);
+        } catch (Throwable e) {
+            engine.close();
+            throw e;
+        }
+    }
+
+    private StorageEngine keepOrReplace(StorageEngine engine, Supplier<Optional<Address>> address) {
+        if (setAside.latest().isPresent() && hasNoCluster(engine)) {
+            // The process has died during an attempt.
+            engine.close();
+            putBack();
+            return open(address);
+        }
+        boolean wasNotAdmitted = database.resolve(NOT_ADMITTED).toFile().delete();
+        Optional<StorageException> damage = damage();
+        Optional<RejoinNote> note = damage.flatMap(any -> ownNote(address));
+        if (note.isEmpty() || wasNotAdmitted) {
+            storedNote = RejoinNote.read(database);
+            return engine;
+        }
+        engine.close();
+        return replace(note.get(), damage.get());
+    }
+
+    /** A node with another address or cluster name would not take the member's place. Its directory may be a copy. */
+    private Optional<RejoinNote> ownNote(Supplier<Optional<Address>> address) {
+        return RejoinNote.read(database)
+                .filter(note -> note.clusterName().equals(config.get(NodeOptions.CLUSTER_NAME)))
+                .filter(note -> address.get().equals(Optional.of(note.address())));
+    }
+
+    private StorageEngine replace(RejoinNote note, StorageException damage) {
+        try {
+            setAside.setAside();
+        } catch (IOException e) {
+            damage.addSuppressed(e);
+            throw damage;
+        }
+        LOG.warn(
+                "The damaged database is set aside as {}, and this node asks to be rebuilt from the other members. The damage: {}",
+                setAside.latest().orElseThrow(),
+                damage.getMessage());
+        rejoining = Optional.of(note);
+        return openEngine();
+    }
+
+    private StorageEngine openEngine() {
+        return config.get(HostOptions.MEMORY).storage(directory);
+    }
+
+    /** Returns the protocol's options, with which a replacement can only join its former cluster. */
+    public Config configure(Config options) {
+        return rejoining
+                .map(note -> options.with(NodeOptions.REJOINS, note.cluster())
+                        .with(
+                                NodeOptions.CONTACT_POINTS,
+                                Stream.concat(options.get(NodeOptions.CONTACT_POINTS).stream(), note.peers().stream())
+                                        .distinct()
+                                        .toList()))
+                .orElse(options);
+    }
+
+    /** Returns the reason to stop the node, if its database has a file that cannot be repaired. */
+    public Optional<StorageException> damage() {
+        return new DamageMarker(database)
+                .table()
+                .map(
+                        table -> new StorageException(
+                                StorageErrorType.CORRUPTION,
+                                database.resolve(table)
+                                        + " cannot be repaired. Check the disk. When the node starts again with the same directory and address, it is rebuilt from the other members"));
+    }
+
+    /** Keeps the {@link RejoinNote} up to date. Returns true if there is one. Callable on any thread. */
+    public synchronized boolean note(ClusterState state, NodeId self) {
+        if (state != notedState) {
+            Optional<RejoinNote> note = RejoinNote.of(state, self);
+            if (note.equals(storedNote)
+                    || (note.isPresent() ? note.get().write(database) : RejoinNote.delete(database))) {
+                storedNote = note;
+                notedState = state;
+            }
+        }
+        return storedNote.isPresent();
+    }
+
+    /** Returns true if files of a damaged database still take space. */
+    public boolean hasDamagedFiles() {
+        return !setAside.isEmpty();
+    }
+
+    /** Gives up the damaged databases of a cluster that does not need them. */
+    public void discardDamaged(ClusterId cluster) throws IOException {
+        for (Path damaged : setAside.databases()) {
+            if (RejoinNote.read(damaged)
+                    .filter(note -> note.cluster().equals(cluster))
+                    .isPresent()) {
+                LOG.info("Deleting the damaged database {}, whose data the other members have", damaged);
+                setAside.discard(damaged);
+            }
+        }
+    }
+
+    /** See {@link SetAsideDatabases#deleteDiscardedFile}. */
+    public boolean deleteDiscardedFile() throws IOException {
+        return setAside.deleteDiscardedFile();
+    }
+
+    /** Closes the engine, which nothing else may be using, and undoes a replacement that the cluster has not admitted. */
+    void close(StorageEngine engine) {
+        boolean hasFailed;
+        try (engine) {
+            hasFailed = rejoining.isPresent() && hasNoCluster(engine);
+        }
+        if (hasFailed) {
+            putBack();
+            SealedFile.write(database.resolve(NOT_ADMITTED), new ByteWriter());
+        }
+    }
+
+    private static boolean hasNoCluster(StorageEngine engine) {
+        return StorageFailure.getUnlessCorrupt(() -> !new MembershipStore(engine).hasState(), damage -> false);
+    }
+
+    private void putBack() {
+        try {
+            setAside.putBack();
+        } catch (IOException e) {
+            throw new StorageException(
+                    StorageErrorType.IO,
+                    "the damaged database cannot be moved back to " + database + ": " + e
+                            + ". Check the disk, and start the node again",
+                    e);
+        }
+    }
+}
