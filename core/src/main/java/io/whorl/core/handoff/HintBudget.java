@@ -86,6 +86,12 @@ public final class HintBudget {
         usage(target).count.incrementAndGet();
     }
 
+    /** Releases hints that a lane is about to count again. */
+    void forget(NodeId target, long count, long size) {
+        release(target, size);
+        usage(target).count.addAndGet(-count);
+    }
+
     void onAdded(NodeId target) {
         usage(target).count.incrementAndGet();
     }

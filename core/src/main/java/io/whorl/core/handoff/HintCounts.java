@@ -23,6 +23,10 @@ final class HintCounts {
         });
     }
 
+    void clear() {
+        counts.clear();
+    }
+
     List<NodeId> targets() {
         return List.copyOf(counts.keySet());
     }

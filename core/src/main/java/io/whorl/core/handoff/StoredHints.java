@@ -24,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.LongPredicate;
 
@@ -41,6 +43,11 @@ final class StoredHints {
     private final PlantedBugs bugs;
     private final HintCounts counts = new HintCounts();
     private final UnreadableHints unreadable;
+
+    /** This lane's part of the budget, by target. It includes the unreadable hints. */
+    private final Map<NodeId, LaneShare> shares = new TreeMap<>();
+
+    private IntPredicate partitions = partition -> false;
     private long bytes;
     private long lastVersion;
     private RetiredIncarnations retired = RetiredIncarnations.none();
@@ -58,20 +65,56 @@ final class StoredHints {
         if (bugs.has(PlantedBug.HINTS_FORGOTTEN_ON_RESTART)) {
             return;
         }
-        StorageFailure.runUnlessCorrupt(() -> recoverAll(partitions), unreadable::markUnlistable);
+        this.partitions = partitions;
+        StorageFailure.runUnlessCorrupt(() -> forEachHint(this::count), unreadable::markUnlistable);
     }
 
-    private void recoverAll(IntPredicate partitions) {
+    /** Counts the hints from the beginning if they can be listed, because the engine may have removed damaged ones. */
+    private boolean recount() {
+        if (!StorageFailure.runUnlessCorrupt(() -> forEachHint((key, stored) -> {}), unreadable::markUnlistable)) {
+            return false;
+        }
+        unreadable.clear();
+        counts.clear();
+        shares.forEach((target, share) -> budget.forget(target, share.hints, share.bytes));
+        shares.clear();
+        bytes = 0;
+        return StorageFailure.runUnlessCorrupt(() -> forEachHint(this::count), unreadable::markUnlistable);
+    }
+
+    private void count(byte[] storageKey, byte[] stored) {
+        NodeId target = HintKeys.targetOf(storageKey);
+        addToShare(target, 1, size(storageKey, stored));
+        budget.onRecovered(target, size(storageKey, stored));
+        counts.add(target, HintKeys.replicaOf(storageKey));
+        decode(storageKey, stored).ifPresent(hint -> lastVersion = Math.max(lastVersion, hint.version()));
+    }
+
+    private record LaneShare(long hints, long bytes) {
+        /** Returns null if nothing remains. */
+        LaneShare plus(LaneShare other) {
+            return hints + other.hints == 0 && bytes + other.bytes == 0
+                    ? null
+                    : new LaneShare(hints + other.hints, bytes + other.bytes);
+        }
+    }
+
+    private void addToShare(NodeId target, int hints, long size) {
+        bytes += size;
+        shares.merge(target, new LaneShare(hints, size), LaneShare::plus);
+    }
+
+    private void forEachHint(BiConsumer<byte[], byte[]> visitor) {
         byte[] from = new byte[0];
         while (from != null) {
-            from = recoverFrom(from, partitions);
+            from = visitFrom(from, visitor);
         }
     }
 
     /**
-     * Counts hints up to the first one of another partition. Returns the key at which to continue, or null at the end.
+     * Visits hints up to the first one of another partition. Returns the key at which to continue, or null at the end.
      */
-    private byte[] recoverFrom(byte[] from, IntPredicate partitions) {
+    private byte[] visitFrom(byte[] from, BiConsumer<byte[], byte[]> visitor) {
         try (StorageEngine.Cursor cursor = storage.scan(Space.HINTS, from, null)) {
             while (cursor.next()) {
                 byte[] storageKey = cursor.key();
@@ -86,11 +129,7 @@ final class StoredHints {
                 if (!partitions.test(id.partition())) {
                     return HintKeys.end(HintKeys.prefix(target, id));
                 }
-                byte[] stored = cursor.value();
-                bytes += size(storageKey, stored);
-                budget.onRecovered(target, size(storageKey, stored));
-                counts.add(target, id);
-                decode(storageKey, stored).ifPresent(hint -> lastVersion = Math.max(lastVersion, hint.version()));
+                visitor.accept(storageKey, cursor.value());
             }
         }
         return null;
@@ -169,7 +208,7 @@ final class StoredHints {
     private record HintSizeChange(NodeId target, boolean added, long delta) {}
 
     private void recordChange(HintSizeChange change, ReplicaId id) {
-        bytes += change.delta;
+        addToShare(change.target, change.added ? 1 : 0, change.delta);
         if (change.added) {
             budget.onAdded(change.target);
             counts.add(change.target, id);
@@ -223,7 +262,7 @@ final class StoredHints {
         }
         storage.apply(batch);
         for (long size : sizes) {
-            bytes -= size;
+            addToShare(target, -1, -size);
             counts.remove(target, id);
             budget.onDelivered(target, size);
         }
@@ -260,7 +299,7 @@ final class StoredHints {
             storage.apply(batch);
         }
         for (RemovedHint hint : removed) {
-            bytes -= hint.size;
+            addToShare(target, -1, -hint.size);
             budget.onRemoved(target, hint.size, hint.readable);
             if (hint.readable) {
                 counts.remove(target, id);
@@ -269,6 +308,7 @@ final class StoredHints {
             }
         }
         meters.add(Counter.HINTS_OF_DROPPED_BUCKETS, removed.size());
+        expectNone(target, id);
     }
 
     private record RemovedHint(byte[] storageKey, long size, boolean readable) {}
@@ -305,7 +345,17 @@ final class StoredHints {
         } catch (StorageException e) {
             unreadable.markUnlistable(StorageFailure.requireCorruption(e));
         }
+        if (after == null && hints.isEmpty()) {
+            expectNone(target, id);
+        }
         return new HintBatch(hints, null);
+    }
+
+    /** The engine removes damaged hints that its scrubber has found, and no read of this lane fails in that case. */
+    private void expectNone(NodeId target, ReplicaId id) {
+        if (counts.targets(id).contains(target)) {
+            unreadable.markMiscounted();
+        }
     }
 
     /** Hints in key order. {@code upTo} is the last hint's key if there may be more, and null otherwise. */
@@ -385,9 +435,12 @@ final class StoredHints {
 
     /**
      * Tries to read the unreadable hints again, and restores the counts for those that are readable. Returns true if
-     * there was one.
+     * there was one, or if all hints were counted again.
      */
     boolean reread() {
+        if (unreadable.needsRecount()) {
+            return recount();
+        }
         boolean anyReadable = false;
         for (byte[] storageKey : unreadable.storageKeys()) {
             Optional<StoredHint> hint = reread(storageKey);
@@ -403,8 +456,12 @@ final class StoredHints {
 
     private Optional<StoredHint> reread(byte[] storageKey) {
         try {
-            return Optional.ofNullable(storage.get(Space.HINTS, storageKey))
-                    .map(stored -> StoredHint.open(stored).resolved(retired));
+            byte[] stored = storage.get(Space.HINTS, storageKey);
+            if (stored == null) {
+                unreadable.markMiscounted();
+                return Optional.empty();
+            }
+            return Optional.of(StoredHint.open(stored).resolved(retired));
         } catch (MalformedBytesException e) {
             return Optional.empty();
         } catch (StorageException e) {

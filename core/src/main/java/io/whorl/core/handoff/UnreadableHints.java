@@ -29,6 +29,7 @@ final class UnreadableHints {
     private final Map<ByteKey, Integer> keys = new TreeMap<>();
 
     private String listingFailure;
+    private boolean miscounted;
     private Runnable onUnreadable = () -> {};
 
     UnreadableHints(HintBudget budget, Meters meters) {
@@ -36,9 +37,28 @@ final class UnreadableHints {
         this.meters = meters;
     }
 
-    /** Returns true if any hint is unreadable, or the hints cannot be listed. */
+    /** Returns true if any hint is unreadable, or the hints have to be counted again. */
     boolean isAny() {
-        return listingFailure != null || !hints.isEmpty();
+        return needsRecount() || !hints.isEmpty();
+    }
+
+    boolean needsRecount() {
+        return listingFailure != null || miscounted;
+    }
+
+    /** Records that hints which were counted have disappeared. */
+    void markMiscounted() {
+        miscounted = true;
+        onUnreadable.run();
+    }
+
+    /** Forgets all faults, before the hints are counted again. */
+    void clear() {
+        hints.forEach(hint -> budget.markReadable(HintKeys.targetOf(hint.bytes())));
+        hints.clear();
+        keys.clear();
+        listingFailure = null;
+        miscounted = false;
     }
 
     /** Sets the listener that is called whenever a hint turns out to be unreadable. */
@@ -98,9 +118,9 @@ final class UnreadableHints {
             listingFailure = "the hints kept here cannot be listed: " + cause.getMessage();
             LOG.error(
                     "Some hints cannot be listed: {}. This node stores no further hints, serves no reads from hints,"
-                            + " and hands over those that it has found. Restart it when convenient, and replace it if the"
-                            + " error recurs",
+                            + " and hands over those that it has found, until the damage is repaired. Check the disk",
                     cause.getMessage());
+            onUnreadable.run();
         }
     }
 

@@ -85,6 +85,41 @@ class UnreadableHintTest {
     }
 
     @Test
+    void the_fallback_serves_again_when_the_engine_has_removed_the_damage() {
+        storeThreeAndCorruptTheSecond();
+        node.storage.failure = new StorageException(StorageErrorType.CORRUPTION, "a block is damaged");
+        assertThat(node.hintsFor(A)).isEmpty();
+        assertThat(node.hints.stored().reread()).isFalse();
+        node.storage.failure = null;
+        node.storage.entries(Space.HINTS).remove(new ByteKey(HintKeys.hint(A, REPLICA, bytes("b"))));
+
+        assertThat(node.hints.stored().reread()).isTrue();
+
+        assertThat(node.hintedValues("a")).containsExactly("one");
+        node.hints.stored().remove(A, REPLICA, versions(node.hintsFor(A)));
+        assertNothingIsCounted();
+    }
+
+    @Test
+    void hints_that_the_engine_has_removed_unnoticed_are_not_counted_forever() {
+        storeThreeAndCorruptTheSecond();
+        node.restart(RUN + 1);
+        node.storage.entries(Space.HINTS).clear();
+        assertThat(node.hintsFor(A)).isEmpty();
+
+        node.hints.stored().reread();
+
+        assertNothingIsCounted();
+    }
+
+    private void assertNothingIsCounted() {
+        assertThat(node.budget.targets()).isEmpty();
+        assertThat(node.budget.bytes()).isZero();
+        assertThat(node.hints.stored().counts().has(A)).isFalse();
+        assertThat(node.hints.stored().unreadable().isAny()).isFalse();
+    }
+
+    @Test
     void a_value_that_the_engine_cannot_read_is_not_treated_as_absent() {
         node.storeHint(A, "a", 1, "one");
         node.storage.failure = new StorageException(StorageErrorType.CORRUPTION, "a block is damaged");
