@@ -1,21 +1,28 @@
-package io.whorl.storage;
+package io.whorl.support;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** A small file system that is visible only to a child process, and disappears when that exits. */
-final class SmallVolume {
+public final class SmallVolume {
     private SmallVolume() {}
 
     /** Returns the prefix of a command that sees such a volume. Skips the test if the system does not allow that. */
-    static List<String> mountedAt(Path directory, int mib) throws InterruptedException {
-        String mount = "mount -t tmpfs -o size=" + mib + "m tmpfs " + directory + " && exec \"$@\"";
+    public static List<String> mountedAt(Path directory, int mib) throws InterruptedException {
+        return mountedAt(List.of(directory), mib);
+    }
+
+    /** Like {@link #mountedAt(Path, int)}, with a volume for each directory. */
+    public static List<String> mountedAt(List<Path> directories, int mib) throws InterruptedException {
+        String mount = directories.stream()
+                .map(directory -> "mount -t tmpfs -o size=" + mib + "m tmpfs '" + directory + "' && ")
+                .collect(Collectors.joining("", "", "exec \"$@\""));
         List<String> prefix = List.of("unshare", "--user", "--map-root-user", "--mount", "sh", "-c", mount, "sh");
         assumeThat(canRun(prefix))
                 .as("this system lets a test mount a small file system")

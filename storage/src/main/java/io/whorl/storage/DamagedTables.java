@@ -70,8 +70,9 @@ final class DamagedTables {
     }
 
     void start() {
+        boolean isScrubOverdue = scrubber.isOverdue(Instant.now());
         thread.start();
-        if (new RepairedTables(rocks.database()).exist()) {
+        if (new RepairedTables(rocks.database()).exist() || isScrubOverdue) {
             thread.wake();
         }
     }
@@ -95,7 +96,8 @@ final class DamagedTables {
 
     /** Takes note of any error. Returns true if its cause is damage whose repair will be tried. */
     boolean report(RocksDBException error) {
-        Optional<String> name = TableDamage.tableOf(error).filter(table -> !beyondRepair.contains(table));
+        Optional<String> name =
+                TableDamage.tableOf(error, rocks.database()).filter(table -> !beyondRepair.contains(table));
         if (name.isPresent() && pending.add(name.get())) {
             LOG.warn("A table file is damaged: {}. Check the disk", error.getMessage());
             thread.wake();
@@ -127,8 +129,9 @@ final class DamagedTables {
         try {
             return repair(name);
         } catch (RocksDBException e) {
-            boolean isOlderTable =
-                    TableDamage.tableOf(e).filter(other -> !other.equals(name)).isPresent();
+            boolean isOlderTable = TableDamage.tableOf(e, rocks.database())
+                    .filter(other -> !other.equals(name))
+                    .isPresent();
             boolean isIoError = e.getStatus() != null && e.getStatus().getCode() == Status.Code.IOError;
             if ((isOlderTable && report(e)) || (isIoError && mayRetry(name, e))) {
                 return false;

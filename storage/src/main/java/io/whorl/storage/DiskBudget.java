@@ -22,6 +22,9 @@ record DiskBudget(long volumeBytes) {
 
     private static final long MAX_RESERVE_BYTES = 4L << 30;
 
+    /** About half a minute of compaction. Each slice also compacts what was written during the previous one. */
+    private static final long MAX_PURGE_SLICE_BYTES = 2L << 30;
+
     /** Returns the budget of an existing directory's volume. A volume of unknown size counts as unlimited. */
     static DiskBudget of(Path directory) {
         long total = directory.toFile().getTotalSpace();
@@ -57,6 +60,11 @@ record DiskBudget(long volumeBytes) {
     /** Returns the space for one compaction, and for the deletes and flushes during it. */
     long reserveBytes() {
         return Math.min(MAX_RESERVE_BYTES, fraction(12));
+    }
+
+    /** Returns the size of a slice of a {@link PurgePass}. */
+    long purgeSliceBytes() {
+        return Math.min(MAX_PURGE_SLICE_BYTES, fraction(4));
     }
 
     /** Returns the most space that deletes have to leave free. */

@@ -17,6 +17,7 @@ import org.rocksdb.Slice;
 final class DroppedRanges {
     private final RocksHandles rocks;
     private final AtomicLong bytes = new AtomicLong();
+    private final RecentDeletes places = new RecentDeletes();
 
     DroppedRanges(RocksHandles rocks) {
         this.rocks = rocks;
@@ -29,7 +30,11 @@ final class DroppedRanges {
     void onApplied(List<BatchOperation> changes) {
         for (int i = 0; i < changes.size(); i++) {
             if (changes.get(i) instanceof DeleteRange range && range.space() != Space.DOTS) {
-                bytes.addAndGet(fileBytes(range));
+                long size = fileBytes(range);
+                if (size > 0) {
+                    bytes.addAndGet(size);
+                    places.add(range.space(), range.from());
+                }
             }
         }
     }
@@ -44,6 +49,11 @@ final class DroppedRanges {
             return rocks.db()
                     .getApproximateSizes(rocks.family(range.space()), ranges, SizeApproximationFlag.INCLUDE_FILES)[0];
         }
+    }
+
+    /** Returns where the ranges begin. */
+    RecentDeletes places() {
+        return places;
     }
 
     void reset() {

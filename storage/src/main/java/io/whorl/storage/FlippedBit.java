@@ -1,10 +1,13 @@
 package io.whorl.storage;
 
+import io.whorl.core.version.ByteReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import org.rocksdb.RocksDBException;
@@ -32,13 +35,45 @@ final class FlippedBit {
     private static final int FOOTER_BYTES = 53;
     private static final int FOOTER_CHECKSUM_OFFSET = 5;
     private static final int FOOTER_SALT_OFFSET = 9;
+    private static final int FOOTER_METAINDEX_SIZE_OFFSET = 13;
+
+    private static final String PROPERTIES_KEY = "rocksdb.properties";
 
     private static final int LAST_BYTE_FACTOR = 0x6b9083d9;
 
     private FlippedBit() {}
 
+    private record BlockHandle(long offset, int size) {}
+
+    /** RocksDB parses a file's properties before it verifies them, so its error may name neither the block nor the file. */
+    static boolean hasDamagedProperties(Path table) {
+        try (RandomAccessFile file = new RandomAccessFile(table.toFile(), "r")) {
+            long footerOffset = file.length() - FOOTER_BYTES;
+            ByteBuffer footer = read(file, footerOffset, FOOTER_BYTES);
+            Optional<BlockHandle> properties =
+                    isIntactFooter(footer, footerOffset) ? properties(file, footer) : Optional.empty();
+            return properties.isPresent() && !isIntact(read(file, properties.get()), properties.get(), footer);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Looks the properties up in the metaindex, which precedes the footer and is not compressed. */
+    private static Optional<BlockHandle> properties(RandomAccessFile file, ByteBuffer footer) throws IOException {
+        int size = footer.getInt(FOOTER_METAINDEX_SIZE_OFFSET);
+        BlockHandle handle = new BlockHandle(file.length() - FOOTER_BYTES - TRAILER_BYTES - size, size);
+        ByteBuffer metaindex = read(file, handle);
+        int key = new String(metaindex.array(), StandardCharsets.ISO_8859_1).indexOf(PROPERTIES_KEY);
+        if (key < 0 || !isIntact(metaindex, handle, footer)) {
+            return Optional.empty();
+        }
+        ByteReader value = new ByteReader(metaindex.array(), key + PROPERTIES_KEY.length(), size);
+        return Optional.of(new BlockHandle(value.varint(), (int) value.varint()));
+    }
+
     /**
-     * Corrects the footer, or else the block that the error names. Writes one byte, so the file may be in use.
+     * Corrects the footer, or else the block that the error names, or else the properties. Writes one byte, so the file
+     * may be in use.
      *
      * @return false if the damage is of another kind; the file is then unchanged
      */
@@ -65,18 +100,20 @@ final class FlippedBit {
     private static boolean correctBlock(RandomAccessFile file, ByteBuffer footer, RocksDBException damage)
             throws IOException {
         Matcher mismatch = TableFile.MISMATCH.matcher(String.valueOf(damage.getMessage()));
-        if (!mismatch.find()) {
+        BlockHandle handle = mismatch.find()
+                ? new BlockHandle(Long.parseLong(mismatch.group(3)), Integer.parseInt(mismatch.group(4)))
+                : properties(file, footer).orElse(null);
+        if (handle == null || handle.size() < Xxh3.MIN_BYTES || handle.size() > MAX_BLOCK_BYTES) {
             return false;
         }
-        long offset = Long.parseLong(mismatch.group(3));
-        int size = Integer.parseInt(mismatch.group(4));
-        if (size < Xxh3.MIN_BYTES || size > MAX_BLOCK_BYTES) {
-            return false;
-        }
-        ByteBuffer block = read(file, offset, size + TRAILER_BYTES);
-        int salt = salt(footer, offset);
-        BooleanSupplier isIntact = () -> block.getInt(size + 1) == checksum(block.array(), size + 1) + salt;
-        return !isIntact.getAsBoolean() && search(file, offset, block.array(), isIntact);
+        ByteBuffer block = read(file, handle);
+        return !isIntact(block, handle, footer)
+                && search(file, handle.offset(), block.array(), () -> isIntact(block, handle, footer));
+    }
+
+    private static boolean isIntact(ByteBuffer block, BlockHandle handle, ByteBuffer footer) {
+        return block.getInt(handle.size() + 1)
+                == checksum(block.array(), handle.size() + 1) + salt(footer, handle.offset());
     }
 
     private static boolean search(RandomAccessFile file, long offset, byte[] bytes, BooleanSupplier isIntact)
@@ -111,6 +148,10 @@ final class FlippedBit {
     /** Returns the term that ties a checksum to its file and position. */
     private static int salt(ByteBuffer footer, long offset) {
         return footer.getInt(FOOTER_SALT_OFFSET) ^ ((int) offset + (int) (offset >>> Integer.SIZE));
+    }
+
+    private static ByteBuffer read(RandomAccessFile file, BlockHandle block) throws IOException {
+        return read(file, block.offset(), block.size() + TRAILER_BYTES);
     }
 
     private static ByteBuffer read(RandomAccessFile file, long offset, int length) throws IOException {

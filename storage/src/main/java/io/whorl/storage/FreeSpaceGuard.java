@@ -118,6 +118,11 @@ final class FreeSpaceGuard {
         return enough;
     }
 
+    /** Returns true if the last check has found too little space. */
+    boolean isRejecting() {
+        return rejecting;
+    }
+
     /** The compaction may end between the measurements, so the free space is read once more. */
     private boolean isReserveInUseByCompaction(long free) {
         return free >= reserveBytes / 4 && temporaryBytes.getAsLong() + freeBytes() >= reserveBytes;

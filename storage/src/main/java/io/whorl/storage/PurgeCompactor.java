@@ -2,6 +2,7 @@ package io.whorl.storage;
 
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
+import io.whorl.storage.PurgePass.PurgeSlice;
 import io.whorl.storage.PurgeSchedule.PurgeDelay;
 import io.whorl.storage.PurgeSchedule.PurgeSample;
 import io.whorl.storage.directory.DataDirectory;
@@ -34,7 +35,8 @@ import org.slf4j.LoggerFactory;
  * a record that marks the delete.
  *
  * <p>A background thread therefore flushes the memtables and runs a full compaction some time after a change
- * ({@link PurgeSchedule}). RocksDB divides that compaction into steps that fit into the reserve ({@link DiskBudget}).
+ * ({@link PurgeSchedule}), in slices ({@link PurgePass}). RocksDB divides each slice into
+ * steps that fit into the reserve ({@link DiskBudget}).
  *
  * <p>Deleting the files that lie within a dropped range would be faster than a compaction. But RocksDB deletes such files
  * whatever their age, so it would also delete a replica that has been copied to the node again.
@@ -178,10 +180,11 @@ final class PurgeCompactor implements AutoCloseable {
                 return false;
             }
             blocked = false;
-            for (ColumnFamilyHandle family : rocks.families()) {
-                rocks.db().compactRange(family, null, null, compactOptions);
+            PurgePass pass = new PurgePass(rocks, space.budget().purgeSliceBytes(), dropped.places());
+            for (PurgeSlice slice = nextOf(pass); slice != null; slice = nextOf(pass)) {
+                rocks.db().compactRange(rocks.families().get(slice.family()), slice.from(), slice.to(), compactOptions);
+                rewriteMovedFiles(slice);
             }
-            rewriteMovedFiles();
             LOG.debug("purged {} bytes in {} ms", bytes, (System.nanoTime() - startNanos) / 1_000_000);
             return true;
         } catch (RocksDBException e) {
@@ -189,6 +192,14 @@ final class PurgeCompactor implements AutoCloseable {
             LOG.debug("the purge failed; deleted data remains in the files", e);
             return false;
         }
+    }
+
+    private PurgeSlice nextOf(PurgePass pass) {
+        boolean isShortOfSpace = space.spareBytes() < space.reserveBytes();
+        if (!isShortOfSpace) {
+            urgentBytes = 0;
+        }
+        return pass.next(isShortOfSpace).orElse(null);
     }
 
     /** Level 0 overlaps all of the level below, so RocksDB cannot divide its compaction. */
@@ -232,19 +243,20 @@ final class PurgeCompactor implements AutoCloseable {
      * other starts the next. A real compaction into the last level zeroes the sequence numbers, so moved files are
      * recognized by having nonzero ones.
      */
-    private void rewriteMovedFiles() throws RocksDBException {
-        List<LiveFileMetaData> files = rocks.db().getLiveFilesMetaData();
-        for (ColumnFamilyHandle family : rocks.families()) {
-            byte[] name = family.getName();
-            List<LiveFileMetaData> familyFiles = files.stream()
-                    .filter(file -> Arrays.equals(file.columnFamilyName(), name))
-                    .toList();
-            int lastLevel =
-                    familyFiles.stream().mapToInt(LiveFileMetaData::level).max().orElse(0);
-            for (LiveFileMetaData file : familyFiles) {
-                if (file.level() == lastLevel && lastLevel > 0 && file.smallestSeqno() > 0) {
-                    rocks.db().compactRange(family, file.smallestKey(), file.largestKey(), rewriteOptions);
-                }
+    private void rewriteMovedFiles(PurgeSlice slice) throws RocksDBException {
+        List<LiveFileMetaData> files = rocks.tables(slice.family());
+        int lastLevel = files.stream().mapToInt(LiveFileMetaData::level).max().orElse(0);
+        for (LiveFileMetaData file : files) {
+            if (file.level() == lastLevel
+                    && lastLevel > 0
+                    && file.smallestSeqno() > 0
+                    && slice.overlaps(slice.family(), file.smallestKey(), file.largestKey())) {
+                rocks.db()
+                        .compactRange(
+                                rocks.families().get(slice.family()),
+                                file.smallestKey(),
+                                file.largestKey(),
+                                rewriteOptions);
             }
         }
     }

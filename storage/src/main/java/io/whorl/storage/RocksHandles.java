@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
@@ -144,14 +145,16 @@ final class RocksHandles implements AutoCloseable {
         }
         descriptors.forEach(family -> family.getOptions().setDisableAutoCompactions(!compacts));
         List<ColumnFamilyHandle> handles = new ArrayList<>();
+        ManifestSeal.check(database);
         db = register(RocksDB.open(dbOptions, database.toString(), descriptors, handles));
         for (ColumnFamilyHandle handle : handles) {
             register(handle);
         }
         for (Space space : SPACES) {
-            families[space.ordinal()] = handles.get(space.ordinal() + 1);
+            families[space.ordinal()] = handles.get(familyIndex(space));
         }
         allFamilies = List.copyOf(handles);
+        ManifestSeal.write(database, db);
         recordFilterBytes = db.getLongProperty(family(Space.RECORDS), KEYS_PROPERTY) * BLOOM_BITS_PER_KEY / Byte.SIZE;
         readOptions = register(new ReadOptions());
         nonBlockingWriteOptions = register(new WriteOptions().setNoSlowdown(true));
@@ -209,6 +212,19 @@ final class RocksHandles implements AutoCloseable {
         return db.getLiveFilesMetaData().stream()
                 .filter(table -> pathOf(table).getFileName().toString().equals(name))
                 .findAny();
+    }
+
+    /** Returns the table files of one of the {@link #families}, ordered by their smallest keys. */
+    List<LiveFileMetaData> tables(int family) throws RocksDBException {
+        byte[] name = allFamilies.get(family).getName();
+        return db.getLiveFilesMetaData().stream()
+                .filter(table -> Arrays.equals(table.columnFamilyName(), name))
+                .sorted(Comparator.comparing(LiveFileMetaData::smallestKey, Arrays::compareUnsigned))
+                .toList();
+    }
+
+    static int familyIndex(Space space) {
+        return space.ordinal() + 1;
     }
 
     Path pathOf(LiveFileMetaData table) {

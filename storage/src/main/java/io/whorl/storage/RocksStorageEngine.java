@@ -516,6 +516,9 @@ public final class RocksStorageEngine implements StorageEngine {
                 fence.onApplied(batch.changes());
             }
             dropped.onApplied(batch.changes());
+            if (freeSpace.isRejecting()) {
+                dropped.places().onAppliedWhileFull(batch.changes());
+            }
         } catch (RocksDBException e) {
             throw errors.translateWrite("applying a batch", e);
         } finally {

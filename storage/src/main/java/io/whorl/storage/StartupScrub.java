@@ -34,7 +34,7 @@ final class StartupScrub {
             try {
                 rocks = RocksHandles.open(database, options, memory, create);
             } catch (RocksDBException e) {
-                if (TableDamage.tableOf(e)
+                if (TableDamage.tableOf(e, database)
                         .filter(name -> FlippedBit.correct(database.resolve(name), e))
                         .isEmpty()) {
                     throw e;

@@ -2,9 +2,11 @@ package io.whorl.storage;
 
 import io.whorl.core.spi.Space;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 
@@ -21,6 +23,19 @@ record TableDamage(RocksDBException error, boolean isRemovable) {
     static Optional<String> tableOf(RocksDBException error) {
         Matcher name = TABLE_NAME.matcher(String.valueOf(error.getMessage()));
         return TableFile.isCorruption(error) && name.find() ? Optional.of(name.group()) : Optional.empty();
+    }
+
+    /** Like {@link #tableOf(RocksDBException)}, but searches the database for damage that RocksDB reports without a name. */
+    static Optional<String> tableOf(RocksDBException error, Path database) {
+        if (!TableFile.isCorruption(error)) {
+            return Optional.empty();
+        }
+        return tableOf(error)
+                .or(() -> Stream.ofNullable(database.toFile().list())
+                        .flatMap(Arrays::stream)
+                        .filter(TABLE_NAME.asMatchPredicate())
+                        .filter(name -> FlippedBit.hasDamagedProperties(database.resolve(name)))
+                        .findAny());
     }
 
     /** Returns false for the meta space and the journal, which hold votes, promises and other state of this node alone. */

@@ -3,7 +3,10 @@ package io.whorl.storage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 
@@ -17,6 +20,7 @@ import org.rocksdb.RocksDBException;
 final class TableScrubber {
     static final int TURNS = 864;
     static final Duration TURN = Duration.ofMinutes(10);
+    private static final long BYTES_PER_CALL = 32 << 20;
 
     private final RocksHandles rocks;
     private final TimeMarker marker;
@@ -29,22 +33,29 @@ final class TableScrubber {
         this.lastTurn = turnAt(Instant.now().minus(age));
     }
 
-    /** Verifies the files of the next turn that has any, if it is due. */
+    /** Returns true if a whole round is due, after the node was down for days. */
+    boolean isOverdue(Instant now) {
+        return turnAt(now) - lastTurn >= TURNS;
+    }
+
+    /** Verifies the files of the turns that are due, but begins no further turn after {@value #BYTES_PER_CALL} bytes. */
     void scrub(Instant now, Consumer<RocksDBException> onError) {
         long current = turnAt(now);
         lastTurn = Math.max(current - TURNS, Math.min(current, lastTurn));
-        boolean verified = false;
-        while (lastTurn < current && !verified) {
-            lastTurn++;
-            for (LiveFileMetaData table : rocks.db().getLiveFilesMetaData()) {
-                Path file = rocks.pathOf(table);
-                if (numberOf(file) % TURNS == lastTurn % TURNS) {
-                    verify(table, onError);
-                    verified = true;
-                }
-            }
-            marker.write(Instant.EPOCH.plus(TURN.multipliedBy(lastTurn)));
+        if (lastTurn == current) {
+            return;
         }
+        Map<Long, List<LiveFileMetaData>> turns = rocks.db().getLiveFilesMetaData().stream()
+                .collect(Collectors.groupingBy(table -> numberOf(rocks.pathOf(table)) % TURNS));
+        long bytes = 0;
+        while (lastTurn < current && bytes < BYTES_PER_CALL) {
+            lastTurn++;
+            for (LiveFileMetaData table : turns.getOrDefault(lastTurn % TURNS, List.of())) {
+                verify(table, onError);
+                bytes += table.size();
+            }
+        }
+        marker.write(Instant.EPOCH.plus(TURN.multipliedBy(lastTurn)));
     }
 
     private void verify(LiveFileMetaData table, Consumer<RocksDBException> onError) {

@@ -202,6 +202,32 @@ class RocksCorruptionTest {
         assertThat(assertOpenFails(directory)).isNotNull();
     }
 
+    /** RocksDB takes a manifest without its end for the result of a crash, and deletes the files that it lacks. */
+    @Test
+    void a_truncated_manifest_loses_no_table_file_unnoticed() throws Exception {
+        try (StorageEngine engine = open(pristine)) {
+            engine.apply(new WriteBatch().put(Space.META, StorageProcess.key(0), value(0)));
+        }
+        Path manifest = Path.of(
+                "rocks", Files.readString(pristine.resolve("rocks/CURRENT")).strip());
+        for (int cut = 1; cut < Files.size(pristine.resolve(manifest)); cut += 60) {
+            Path directory = copy();
+            truncate(directory.resolve(manifest), cut);
+
+            assertThat(assertOpenFails(directory)).hasMessageContaining("had been synced");
+            assertThat(directory.resolve(pristine.relativize(onlyFile(pristine, ".sst"))))
+                    .exists();
+        }
+    }
+
+    @Test
+    void tolerates_a_corrupt_or_missing_format_file() throws Exception {
+        flip(pristine.resolve("FORMAT"), 3);
+        assertPristine(pristine);
+        Files.delete(pristine.resolve("FORMAT"));
+        assertPristine(pristine);
+    }
+
     @Test
     void tolerates_a_corrupt_or_missing_durable_file() throws Exception {
         Path directory = copy();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageEngine.Cursor;
+import io.whorl.support.SmallVolume;
 import io.whorl.support.Waits;
 import java.io.BufferedReader;
 import java.io.IOException;

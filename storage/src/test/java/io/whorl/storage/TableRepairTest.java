@@ -183,6 +183,23 @@ class TableRepairTest {
     }
 
     @Test
+    void a_checkpoint_lists_the_files_that_have_emptied_blocks(@TempDir Path other) throws Exception {
+        writeFiles();
+        try (StorageEngine engine = open()) {
+            // A pending repair keeps the list from being deleted.
+            engine.scan(space, key(0), null);
+            Path file = flip(150, NEW);
+            assertUnreadable(engine, 150);
+            new RepairedTables(file.getParent()).add(file);
+
+            engine.checkpoint(other.resolve("copy").toString());
+
+            assertThat(new RepairedTables(other.resolve("copy/rocks")).names())
+                    .containsExactly(file.getFileName().toString());
+        }
+    }
+
+    @Test
     void keeps_a_block_that_has_become_readable_again() throws Exception {
         writeFiles();
         Path file = flip(150, NEW);
@@ -354,7 +371,7 @@ class TableRepairTest {
         open().close();
     }
 
-    /** Flips a bit of a value, and returns its file. */
+    /** Flips two bits of a value, and returns its file. */
     private Path flip(int number, int version) throws IOException {
         String part = new String(value(number, version), 500, 32, StandardCharsets.ISO_8859_1);
         try (Stream<Path> files = Files.list(directory.resolve("rocks"))) {
@@ -365,7 +382,7 @@ class TableRepairTest {
                     beforeFlip = Files.readAllBytes(file);
                     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
                         bytes.seek(offset);
-                        bytes.write(part.charAt(0) ^ 1);
+                        bytes.write(part.charAt(0) ^ 3);
                     }
                     return file;
                 }

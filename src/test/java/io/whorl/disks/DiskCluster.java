@@ -1,0 +1,180 @@
+package io.whorl.disks;
+
+import static io.whorl.support.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.StartFailedException;
+import io.whorl.api.WhorlException;
+import io.whorl.core.config.Config;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.ring.Address;
+import io.whorl.core.spi.SkippedTime;
+import io.whorl.internal.HostOptions;
+import io.whorl.internal.NodeMemory;
+import io.whorl.internal.host.NodeEnvironment;
+import io.whorl.internal.node.EmbeddedNode;
+import io.whorl.support.ReservedPorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.awaitility.core.ConditionTimeoutException;
+
+/** Nodes with RocksDB and TCP in one process, each with a volume of its own, and a supervisor that restarts them. */
+final class DiskCluster implements AutoCloseable, SkippedTime {
+    static final int FOUNDERS = 3;
+
+    /** One node may join later. */
+    static final int MAX_NODES = FOUNDERS + 1;
+
+    private final Path root;
+    private final ReservedPorts ports = new ReservedPorts(MAX_NODES);
+    private final Map<Integer, EmbeddedNode> nodes = new ConcurrentSkipListMap<>();
+    private final Set<Integer> supervised = new ConcurrentSkipListSet<>();
+    private final List<String> stops = new CopyOnWriteArrayList<>();
+    private volatile long skippedMillis;
+
+    DiskCluster(Path root) {
+        this.root = root;
+    }
+
+    void bootstrap() {
+        IntStream.range(0, FOUNDERS).forEach(this::start);
+        awaitHealthy();
+    }
+
+    static Path volume(Path root, int node) {
+        return root.resolve("volume-" + node);
+    }
+
+    Path directory(int node) {
+        return volume(root, node).resolve("data");
+    }
+
+    EmbeddedNode node(int node) {
+        return nodes.get(node);
+    }
+
+    Collection<EmbeddedNode> nodes() {
+        return nodes.values();
+    }
+
+    /** Returns why nodes have stopped themselves or failed to start. */
+    List<String> stops() {
+        return stops.stream().distinct().limit(10).toList();
+    }
+
+    void start(int node) {
+        supervised.add(node);
+        supervise();
+    }
+
+    void stop(int node) {
+        supervised.remove(node);
+        Optional.ofNullable(nodes.remove(node)).ifPresent(EmbeddedNode::close);
+    }
+
+    /** Starts the nodes that should run and do not, with the options that they have always had. */
+    void supervise() {
+        for (int node : supervised) {
+            if (nodes.containsKey(node)
+                    && node(node).stopped().toCompletableFuture().isDone()) {
+                stops.add(node(node).stopped().toCompletableFuture().join().message());
+                nodes.remove(node).close();
+            }
+            try {
+                if (!nodes.containsKey(node)) {
+                    nodes.put(node, open(config(node)));
+                }
+            } catch (StartFailedException e) {
+                stops.add(e.getMessage());
+            }
+        }
+    }
+
+    /** Repeats a step until it succeeds, while the supervisor runs. */
+    void eventually(String description, Runnable step) {
+        AtomicReference<Throwable> failure = new AtomicReference<>();
+        BooleanSupplier attempt = () -> {
+            supervise();
+            try {
+                assertThat(nodes.keySet()).as("the running nodes").isEqualTo(supervised);
+                step.run();
+                return true;
+            } catch (WhorlException | AssertionError e) {
+                failure.set(e);
+                return false;
+            }
+        };
+        try {
+            if (!attempt.getAsBoolean()) {
+                await(description).dontCatchUncaughtExceptions().until(attempt::getAsBoolean);
+            }
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError("waited in vain for " + description, failure.get());
+        }
+    }
+
+    void awaitHealthy() {
+        eventually("a healthy cluster", this::assertHealthy);
+    }
+
+    void assertHealthy() {
+        for (EmbeddedNode node : nodes()) {
+            assertThat(node.ready().toCompletableFuture()).isCompleted();
+            assertThat(node.status())
+                    .matches(status -> status.isHealthy()
+                            && status.isAtRest()
+                            && status.members().size() == nodes.size());
+        }
+    }
+
+    /** The first node lists only itself, so it would bootstrap a cluster if it started without its data. */
+    Config config(int node) {
+        return Config.DEFAULTS
+                .with(HostOptions.LISTEN, Address.parse(ports.address(node)))
+                .with(NodeOptions.CONTACT_POINTS, List.of(Address.parse(ports.address(0))))
+                .with(NodeOptions.PARTITIONS, 4)
+                .with(HostOptions.DATA_DIRECTORY, directory(node))
+                .with(HostOptions.LANES, 1)
+                .with(NodeOptions.SKIPPED_TIME, this)
+                .with(HostOptions.MEMORY, new NodeMemory(16 << 20, 1))
+                .with(NodeOptions.DISCOVERY_INTERVAL, Duration.ofMillis(10))
+                .with(NodeOptions.REPAIR_INTERVAL, Duration.ofMillis(250));
+    }
+
+    static EmbeddedNode open(Config config) {
+        return EmbeddedNode.open(config, NodeEnvironment.production());
+    }
+
+    /** Moves the time by which values expire. */
+    void skipTime(Duration time) {
+        skippedMillis = time.toMillis();
+    }
+
+    @Override
+    public long totalMillis() {
+        return skippedMillis;
+    }
+
+    /** Returns 0, because these tests have no leases. */
+    @Override
+    public long nanosSince(long nanoTime) {
+        return 0;
+    }
+
+    @Override
+    public void close() {
+        List.copyOf(supervised).forEach(this::stop);
+        ports.close();
+    }
+}

@@ -1,0 +1,2 @@
+/** Tests of clusters whose real disks fill up or damage files. */
+package io.whorl.disks;
