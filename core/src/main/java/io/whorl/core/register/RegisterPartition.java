@@ -51,6 +51,10 @@ final class RegisterPartition {
     private RegisterSlots slots;
     private RegisterReplica replica;
     private TermWriter writer;
+
+    /** The writer that has ended its term in order to begin the next; null at other times. */
+    private TermWriter renewing;
+
     private boolean settled;
     private RegisterSweep sweep;
     private RegisterSalvage salvage;
@@ -507,7 +511,7 @@ final class RegisterPartition {
             backOff();
             return;
         }
-        writer = new TermWriter(context, replica, id, slots, this::onTermEnded);
+        writer = new TermWriter(context, replica, id, slots, takeBacklog(), this::onTermEnded);
         settled = false;
         maintenanceRuns = 0;
         List<PendingOperation> waiting = List.copyOf(awaitingTerm);
@@ -520,6 +524,20 @@ final class RegisterPartition {
             }
         });
         scheduleMaintenance();
+    }
+
+    /** Returns the backlog for the term that has just begun. It is that of the previous term if none came between. */
+    private WriterBacklog takeBacklog() {
+        TermWriter previous = renewing;
+        renewing = null;
+        Term term = replica.promised();
+        if (previous == null
+                || previous.term().epoch() != term.epoch()
+                || previous.term().round() + 1 != term.round()) {
+            return new WriterBacklog();
+        }
+        previous.backlog().onTermRenewed();
+        return previous.backlog();
     }
 
     private void onTermEnded(TermWriter endedWriter) {
@@ -585,7 +603,6 @@ final class RegisterPartition {
                     new RegisterWriterResponse(
                             operation.request().request(), id, RegisterWriterStatus.APPLIED, slots.slotsEpoch(), "")));
         } else if (sweep == null) {
-            writer.takeSweepRequest();
             sweep = new RegisterSweep(context, writer, this::onSweepDone);
             sweep.begin();
         }
@@ -606,7 +623,7 @@ final class RegisterPartition {
         sweep = null;
         settled = true;
         if (!finished.isComplete()) {
-            writer.requestSweep();
+            writer.backlog().requestSweep();
         }
         settle();
     }
@@ -631,16 +648,27 @@ final class RegisterPartition {
     private void runMaintenance() {
         maintenanceRuns++;
         // A new term would start the sweep again, so that one which outlasts a term could never end.
-        if (maintenanceRuns >= MAINTENANCE_RUNS_PER_TERM && writer.hasTombstones() && sweep == null) {
+        if (maintenanceRuns >= MAINTENANCE_RUNS_PER_TERM && writer.backlog().hasTombstones() && sweep == null) {
             renewTermWhenIdle(writer);
             return;
         }
-        if (sweep == null && writer.takeSweepRequest()) {
+        if (sweep == null) {
+            repairAndPurge();
+        }
+        if (writer != null && (writer.hasOpenPolls() || writer.backlog().hasTombstones())) {
+            scheduleMaintenance();
+        }
+    }
+
+    /** While a replica is away, only a sweep can tell whether the others lack a record, without storing it again. */
+    private void repairAndPurge() {
+        WriterBacklog backlog = writer.backlog();
+        boolean isAnyAway = !slots.replicaNodes().stream().allMatch(context::isResponsive);
+        if (backlog.needsSweep() || (isAnyAway && backlog.hasWork(writer.term()))) {
             sweep = new RegisterSweep(context, writer, this::onSweepDone);
             sweep.begin();
-        }
-        if (writer != null && (writer.hasOpenPolls() || writer.hasTombstones())) {
-            scheduleMaintenance();
+        } else {
+            writer.workOffBacklog();
         }
     }
 
@@ -656,6 +684,7 @@ final class RegisterPartition {
         if (endingTerm) {
             writer.whenIdle(() -> renewTermWhenIdle(ending));
         } else {
+            renewing = replica.promised().equals(writer.term()) ? writer : null;
             writer.close();
             beginTerm();
         }

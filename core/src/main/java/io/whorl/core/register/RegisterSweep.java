@@ -49,6 +49,7 @@ final class RegisterSweep {
     }
 
     void begin() {
+        writer.backlog().onSweepBegun();
         listPage(new byte[0]);
     }
 
@@ -74,7 +75,7 @@ final class RegisterSweep {
         ByteKey upTo = listing.end();
         List<WriterTask> repairs = new ArrayList<>();
         listing.rows().forEach((key, copies) -> {
-            if (canPurge(copies)) {
+            if (isRemovedEverywhere(copies)) {
                 purge(key, copies.newest());
             } else if (needsRepair(copies, responses)) {
                 repairs.add(new RegisterRepair(writer, key, () -> onRepaired(upTo)));
@@ -115,11 +116,8 @@ final class RegisterSweep {
         return false;
     }
 
-    /**
-     * Returns true if every replica has the same tombstone, and the term that wrote it is over, so that its writer
-     * cannot send it again.
-     */
-    private boolean canPurge(RegisterCopies copies) {
+    /** Returns true if every replica has the same tombstone. */
+    private boolean isRemovedEverywhere(RegisterCopies copies) {
         ListedRegister newest = copies.newest();
         int needed = writer.slots().replicaNodes().size();
         PlantedBugs bugs = context.bugs();
@@ -130,20 +128,18 @@ final class RegisterSweep {
                 .filter(copy ->
                         copy.version() == newest.version() && copy.term().equals(newest.term()))
                 .count();
-        return newest.removed()
-                && writer.slots().areAllComplete()
-                && same >= needed
-                && newest.term().compareTo(writer.term()) < 0;
+        return newest.removed() && writer.slots().areAllComplete() && same >= needed;
     }
 
+    /** The term that wrote a tombstone must be over, so that its writer cannot send the removed value again. */
     private void purge(ByteKey key, ListedRegister tombstone) {
-        writer.onPurged(key, tombstone.version());
+
         RegisterRecord record = new RegisterRecord(tombstone.term(), tombstone.version(), ANY_OPERATION, null);
-        writer.poll(
-                RegisterReplicaAction.FORGET,
-                key.bytes(),
-                record,
-                poll -> poll.allResponded() || poll.retries() >= MAX_RETRIES);
+        if (tombstone.term().compareTo(writer.term()) < 0) {
+            writer.purge(key, record);
+        } else {
+            writer.backlog().onStoredByAll(key, record);
+        }
     }
 
     /** A placeholder: when a tombstone is purged, the operation that created it does not matter. */

@@ -12,11 +12,9 @@ import io.whorl.core.version.ByteKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -35,15 +33,18 @@ final class TermWriter {
     /** No real version is this high. The limit keeps a made-up version from causing an overflow. */
     private static final long MAX_SKIPPED_VERSION = 1L << 60;
 
+    private static final int MAX_PURGE_RETRIES = 3;
+
     private final RegisterContext context;
     private final RegisterReplica localReplica;
     private final ReplicaId id;
     private final RegisterSlots slots;
     private final Term term;
+    private final WriterBacklog backlog;
     private final Consumer<TermWriter> onEnded;
     private final Map<ByteKey, Queue<WriterTask>> tasks = new LinkedHashMap<>();
     private final Queue<WriterTask> starting = new ArrayDeque<>();
-    private final Set<RegisterPoll> polls = new LinkedHashSet<>();
+    private final Map<RegisterPoll, PollCondition> polls = new LinkedHashMap<>();
     private final Map<ByteKey, KnownVersion> versionCache = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
@@ -61,8 +62,7 @@ final class TermWriter {
     private boolean cutOff;
     private int pendingTasks;
     private boolean open = true;
-    private boolean needsSweep = true;
-    private boolean hasTombstones;
+
     private Runnable onIdle;
 
     /**
@@ -86,7 +86,9 @@ final class TermWriter {
             RegisterReplica localReplica,
             ReplicaId id,
             RegisterSlots slots,
+            WriterBacklog backlog,
             Consumer<TermWriter> onEnded) {
+        this.backlog = backlog;
         this.context = context;
         this.localReplica = localReplica;
         this.id = id;
@@ -188,15 +190,26 @@ final class TermWriter {
 
     void cache(ByteKey key, RegisterRecord record) {
         versionCache.put(key, KnownVersion.of(record));
-        hasTombstones |= record != null && record.isRemoved() && record.term().equals(term);
     }
 
     RecentChanges recentChanges() {
         return recentChanges;
     }
 
-    /** Records that a tombstone is purged. From then on the register is treated as if it had never existed. */
-    void onPurged(ByteKey key, long version) {
+    /**
+     * Purges a tombstone of an earlier term that every replica has. From then on the register is treated as if it had never
+     * existed.
+     */
+    void purge(ByteKey key, RegisterRecord tombstone) {
+        onPurged(key, tombstone.version());
+        poll(
+                RegisterReplicaAction.FORGET,
+                key.bytes(),
+                tombstone,
+                poll -> poll.allResponded() || poll.retries() >= MAX_PURGE_RETRIES);
+    }
+
+    private void onPurged(ByteKey key, long version) {
         purgedVersion = Math.max(purgedVersion, version);
         KnownVersion cached = versionCache.get(key);
         if (cached != null && cached.version() == version) {
@@ -237,32 +250,23 @@ final class TermWriter {
 
     // ---- background maintenance
 
-    /**
-     * Returns true if a replica may have missed a record, and clears that flag, because the caller starts a
-     * {@link RegisterSweep}.
-     */
-    boolean takeSweepRequest() {
-        boolean requested = needsSweep;
-        needsSweep = false;
-        return requested;
+    WriterBacklog backlog() {
+        return backlog;
     }
 
-    /** Records that a sweep could not repair every replica. */
-    void requestSweep() {
-        needsSweep = true;
-    }
-
-    /** Returns true if this term has written tombstones, which a later term can purge. */
-    boolean hasTombstones() {
-        return hasTombstones;
+    /** Begins the repairs and purges that need no sweep. */
+    void workOffBacklog() {
+        backlog.takeTombstonesBefore(term).forEach(this::purge);
+        backlog.takeMissed().forEach(key -> submit(new RegisterRepair(this, key, () -> {})));
     }
 
     // ---- polls
 
     /** Sends a request in this term to all replicas. */
     void poll(RegisterReplicaAction task, byte[] key, RegisterRecord record, Predicate<RegisterPoll> isEnough) {
-        RegisterPoll poll = new RegisterPoll(context, slots, new PollCondition(task, key, isEnough), this::onRejection);
-        polls.add(poll);
+        PollCondition condition = new PollCondition(task, key, record, isEnough);
+        RegisterPoll poll = new RegisterPoll(context, slots, condition, this::onRejection);
+        polls.put(poll, condition);
         poll.begin(id, term, purgedVersion, task, key, record);
     }
 
@@ -274,15 +278,17 @@ final class TermWriter {
     /**
      * Decides when a poll is over. The task continues as soon as a majority has stored a record, but the poll waits a
      * little longer for the other replicas. One replica is always the last to respond, and treating that as a missed
-     * record would start a {@link RegisterSweep}, which reads every register of the partition.
+     * record would store every record twice.
      */
     private final class PollCondition implements Predicate<RegisterPoll> {
         private final RegisterReplicaAction task;
         private final byte[] key;
+        private final RegisterRecord record;
         private final Predicate<RegisterPoll> isEnough;
         private boolean satisfied;
 
-        PollCondition(RegisterReplicaAction task, byte[] key, Predicate<RegisterPoll> isEnough) {
+        PollCondition(RegisterReplicaAction task, byte[] key, RegisterRecord record, Predicate<RegisterPoll> isEnough) {
+            this.record = record;
             this.task = task;
             this.key = key;
             this.isEnough = isEnough;
@@ -311,12 +317,25 @@ final class TermWriter {
                 onBlockedByStorage(new ByteKey(key));
             }
             boolean incomplete = task != RegisterReplicaAction.READ && !poll.allResponded();
-            if (!satisfied || incomplete && !needsSweep && poll.retries() == 0) {
+            if (!satisfied || incomplete && !backlog.needsSweep() && poll.retries() == 0) {
                 return false;
             }
             polls.remove(poll);
-            needsSweep |= incomplete;
+            updateBacklog(poll);
             return true;
+        }
+
+        /** Records what is left to do after a poll has ended. */
+        void updateBacklog(RegisterPoll poll) {
+            if (record == null) {
+                return;
+            }
+            if (task == RegisterReplicaAction.STORE && !poll.allResponded()) {
+                backlog.onMissed(new ByteKey(key));
+            } else if (slots.areAllComplete() && (task == RegisterReplicaAction.STORE || !poll.allResponded())) {
+                // A purge that a replica has missed is repeated.
+                backlog.onStoredByAll(new ByteKey(key), record);
+            }
         }
     }
 
@@ -350,7 +369,10 @@ final class TermWriter {
             return;
         }
         open = false;
-        polls.forEach(RegisterPoll::end);
+        polls.forEach((poll, condition) -> {
+            poll.end();
+            condition.updateBacklog(poll);
+        });
         polls.clear();
         List<WriterTask> abandoned = new ArrayList<>();
         tasks.values().forEach(abandoned::addAll);

@@ -7,8 +7,8 @@
  * {@link io.whorl.core.register.TermWriter} until another node begins a higher term. Concurrent writers are safe, but
  * slow each other down. There is no log, no election and no leader lease.
  *
- * <p>A removed register leaves a record without a value, a tombstone, which
- * {@link io.whorl.core.register.RegisterSweep} purges later.
+ * <p>A removed register leaves a record without a value, a tombstone, which the writer purges in a later term
+ * ({@link io.whorl.core.register.WriterBacklog}).
  *
  * <p>Imports {@code coordinate} and what that imports.
  *

@@ -30,6 +30,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the background work on registers: repairing replicas and erasing dropped ones. */
 class RegisterServiceTest {
@@ -49,8 +51,11 @@ class RegisterServiceTest {
     }
 
     private void change(RegisterOperationType type) {
+        execute(new RegisterOperation(KEY, type, version, version + 1, KEY, false));
+    }
+
+    private void execute(RegisterOperation next) {
         RecordingCallback<RegisterResult> answer = new RecordingCallback<>();
-        RegisterOperation next = new RegisterOperation(KEY, type, version, version + 1, KEY, false);
         nodes.get(0).node.submit(bucket, new RegisterRequest(next), CoordinatorOptions.of(0, 5_000_000_000L), answer);
         world.until(answer::isDone);
         assertThat(answer.result.applied()).isTrue();
@@ -74,6 +79,51 @@ class RegisterServiceTest {
         }
 
         assertThat(sentRequests(RegisterReplicaAction.LIST)).hasSize(listed);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LIST", "STORE", "FORGET"})
+    void purges_a_tombstone_without_listing_registers_whichever_requests_a_replica_misses(
+            RegisterReplicaAction missed) {
+        TestWorld.SentMessage store = sentRequests(RegisterReplicaAction.STORE).get(0);
+        ReplicaId id = ((RegisterReplicaRequest) store.envelope().message()).replica();
+        world.sent.clear();
+        world.loses = sent -> sent.to() == store.to()
+                && sent.envelope().message() instanceof RegisterReplicaRequest request
+                && request.task() == missed;
+
+        execute(new RegisterOperation(KEY, RegisterOperationType.REMOVE, version, -1, null, false));
+        world.run(45_000);
+        world.loses = sent -> false;
+        world.run(60_000);
+
+        assertThat(nodes).allMatch(node -> new StoredRegisters(node.storage, id).record(KEY) == null);
+        assertThat(sentRequests(RegisterReplicaAction.LIST).size()).isZero();
+    }
+
+    @Test
+    void purges_more_tombstones_than_a_writer_remembers() {
+        ReplicaId id = ((RegisterReplicaRequest) sentRequests(RegisterReplicaAction.STORE)
+                        .get(0)
+                        .envelope()
+                        .message())
+                .replica();
+        int partitions = nodes.get(0).node.state().orElseThrow().ring().partitions();
+        List<byte[]> keys = Stream.iterate(0, i -> i + 1)
+                .map(i -> WorldNode.bytes("x".repeat(900) + i))
+                .filter(key -> KeyHash.partition(KeyHash.of(key), partitions) == id.partition())
+                .limit(50)
+                .toList();
+        for (byte[] key : keys) {
+            execute(new RegisterOperation(key, RegisterOperationType.PUT_IF_ABSENT, 0, version + 1, KEY, false));
+            execute(new RegisterOperation(key, RegisterOperationType.REMOVE, version, version + 1, null, false));
+        }
+
+        world.run(60_000);
+
+        for (WorldNode node : nodes) {
+            assertThat(keys).allMatch(key -> new StoredRegisters(node.storage, id).record(key) == null);
+        }
     }
 
     @Test
