@@ -10,6 +10,7 @@ import io.whorl.core.message.FollowMessage.FollowSource;
 import io.whorl.core.message.ReplicaMessage.KeyedRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.store.PlantedUnstoredWrite;
+import io.whorl.core.store.RetirementHistory;
 import io.whorl.core.store.index.UnseenContextPage;
 import io.whorl.core.store.records.RecordPage;
 import io.whorl.core.store.records.RecordPage.StoredRecord;
@@ -23,6 +24,7 @@ import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -96,11 +98,15 @@ final class ChangeReader {
     }
 
     private FollowResult readChanges(int maxBytes) {
-        DotSet position = positionAfterRetirements();
-        if (position.retiredThrough() < seen.retiredThrough()) {
+        DotSet position = position();
+        RetirementHistory history = replica.repair().retirementHistory();
+        Optional<DotSet> unretired = history.unretired(seen, position);
+        boolean predatesRetirement = position.retiredThrough() < seen.retiredThrough();
+        if (unretired.isEmpty()
+                || (predatesRetirement && (mayFloorBeLost() || history.hidesContexts(position, contextCursor())))) {
             return without(FollowStatus.RETIRED);
         }
-        MissingRecords missing = replica.repair().missing(position, maxBytes);
+        MissingRecords missing = replica.repair().missing(unretired.get(), position, maxBytes);
         if (missing.pruned()) {
             return without(FollowStatus.PRUNED);
         }
@@ -130,16 +136,22 @@ final class ChangeReader {
         }
     }
 
-    private DotSet positionAfterRetirements() {
+    private DotSet position() {
         DotSet position = query.position();
-        if (position.retiredThrough() >= seen.retiredThrough()) {
-            return position;
-        }
         if (bugs.has(PlantedBug.CLOSING_ADOPTED_UNCHECKED)) {
             return position.join(seen.minus(seen.only(actor -> true)));
         }
-        DotSet unverifiedFloor = sameSource ? DotSet.empty() : query.floor();
-        return replica.repair().retirementHistory().advance(position, unverifiedFloor, contextCursor());
+        return position;
+    }
+
+    /** A retirement number covers every dot of its actors, so it would hide that a write in the floor was lost. */
+    private boolean mayFloorBeLost() {
+        return !sameSource
+                && !query.floor().isEmpty()
+                && replica.repair()
+                        .retirementHistory()
+                        .unretired(seen, query.floor())
+                        .isEmpty();
     }
 
     /**
@@ -168,8 +180,7 @@ final class ChangeReader {
     }
 
     private FollowResult list() {
-        // A retirement number covers every dot of its actors, so it would hide that a write in the floor was lost.
-        if (!sameSource && !query.floor().isEmpty() && query.floor().retiredThrough() < seen.retiredThrough()) {
+        if (mayFloorBeLost()) {
             return without(FollowStatus.RETIRED);
         }
         boolean firstPage = query.listFrom().length == 0;

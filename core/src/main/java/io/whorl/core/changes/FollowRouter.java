@@ -370,6 +370,9 @@ public final class FollowRouter {
                 periodNanos = retentionNanos(bucket, now);
             }
             replica.maintenance().retainLog(periodNanos, now);
+            if (periodNanos > FOLLOWED_RETENTION_NANOS && shard.clock().isKnown()) {
+                replica.maintenance().persistLogAges(now, shard.clock().lower());
+            }
         }
     }
 

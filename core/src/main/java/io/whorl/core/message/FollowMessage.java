@@ -240,7 +240,7 @@ public sealed interface FollowMessage extends ReplicaMessage {
             SERVED,
             /** The replica's dot log does not reach back to the position. */
             PRUNED,
-            /** Actors were retired, and the replica cannot verify that the follower has exactly their writes. */
+            /** Actors were retired, and the replica cannot verify that the follower has no lost write of theirs. */
             RETIRED,
             /** The replica's seen-set does not contain the floor. */
             BEHIND,

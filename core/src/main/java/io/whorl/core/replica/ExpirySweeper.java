@@ -7,6 +7,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.index.ExpiryIndex;
+import io.whorl.core.store.seen.LogRetention;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;

@@ -24,6 +24,7 @@ import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.store.records.RecordPage;
 import io.whorl.core.store.records.RecordRange;
+import io.whorl.core.store.seen.LogRetention;
 import io.whorl.core.store.seen.UnsettledStreams;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ByteKey;
@@ -89,7 +90,7 @@ public final class Replica implements SyncScheduler.Participant {
         this.merger = new RecordMerger(store, dots, recentMerges, unsettled, bugs);
         StreamMerger streams = new StreamMerger(store, dots, recentMerges, unsettled, bugs);
         this.repair = new ReplicaRepair(store, steps, streams);
-        LogRetention retention = new LogRetention();
+        LogRetention retention = new LogRetention(id, storage);
         this.maintenance = new ReplicaMaintenance(
                 store, steps, dots, streams, retention, new ExpirySweeper(bucket, store, retention, keyWriter, bugs));
     }

@@ -9,6 +9,7 @@ import io.whorl.core.store.health.HealthTracker;
 import io.whorl.core.store.index.ExpiryIndex.DueKey;
 import io.whorl.core.store.index.SizeLedger;
 import io.whorl.core.store.layout.ReplicaHealth;
+import io.whorl.core.store.seen.LogRetention;
 import io.whorl.core.store.seen.PruneResult;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
@@ -266,7 +267,15 @@ public final class ReplicaMaintenance {
      * @param periodNanos 0 to keep no dots
      */
     public void retainLog(long periodNanos, long now) {
-        retention.update(store.log().dots(), periodNanos, now);
+        retention.update(store.log().dots(), store.seen().retiredThrough(), periodNanos, now);
+        store.forgetRetirements(retention.expiredRetirement());
+    }
+
+    /** Makes the ages of the kept dots outlast a restart. Called after {@link #retainLog}. */
+    public void persistLogAges(long now, long clusterMillis) {
+        if (healthTracker.isReadable() && !store.seen().isEmpty()) {
+            retention.persist(now, clusterMillis);
+        }
     }
 
     /** Returns true if dots stay in the log for followers, as of the last round. */

@@ -44,6 +44,11 @@ public final class ReplicaRepair {
         return steps.call(() -> store.log().missing(store.seen(), peerSeen, maxBytes, store.records()::get));
     }
 
+    /** Like {@link #missing(DotSet, int)}, for the seen-set as {@link RetirementHistory#unretired} has returned it. */
+    public MissingRecords missing(DotSet seen, DotSet position, int maxBytes) {
+        return steps.call(() -> store.log().missing(seen, position, maxBytes, store.records()::get));
+    }
+
     /** Passes the first {@code maxDots} of the given logged dots to the action, each with its key. */
     public void forEachLoggedKey(DotSet dots, int maxDots, BiConsumer<Dot, byte[]> action) {
         steps.run(() -> store.log().forEachKey(dots, maxDots, action));

@@ -64,7 +64,7 @@ public final class ReplicaStore {
     /** Whether the expiry index may have entries. */
     private boolean hasExpiries;
 
-    private final RetirementHistory retirementHistory = new RetirementHistory();
+    private RetirementHistory retirementHistory = RetirementHistory.NONE;
     private DotSet seen = DotSet.empty();
     private DotSet durable = DotSet.empty();
     private RetirementMark retirement = RetirementMark.NONE;
@@ -228,6 +228,7 @@ public final class ReplicaStore {
         retirement = RetirementMark.recover(id, storage);
         DotSet recovered = log.recover();
         if (retirement.retired() > 0) {
+            retirementHistory = RetirementHistory.recover(id, storage);
             recovered = recovered.join(DotSet.ofRetired(retirement.retired(), records.retiredActors()));
         }
         if (requireSeenSet && recovered.isEmpty() && usedMarkStored) {
@@ -254,7 +255,7 @@ public final class ReplicaStore {
         if (ledger != null) {
             ledger.reset();
         }
-        retirementHistory.clear();
+        retirementHistory = RetirementHistory.NONE;
         return healthTracker.quarantine(cause);
     }
 
@@ -337,6 +338,11 @@ public final class ReplicaStore {
 
     public RetirementHistory retirementHistory() {
         return retirementHistory;
+    }
+
+    /** Lets the history drop the retirements up to the given number. */
+    public void forgetRetirements(long number) {
+        retirementHistory = retirementHistory.withoutUpTo(number);
     }
 
     /** Returns null unless a bug is planted. */
@@ -516,18 +522,19 @@ public final class ReplicaStore {
             WriteBatch batch = new WriteBatch();
             DotSet after = seen.join(DotSet.ofRetired(number, retired));
             RetirementMark next = applyRetirement(after, batch);
+            RetirementHistory history = retirementHistory.with(seen, ownContexts, number, retired);
+            history.write(id, batch);
             // Do not restrip here: a full disk accepts this batch, but no records.
-            DotSet before = seen;
             apply(batch, after);
             retirement = next;
-            retirementHistory.add(before, ownContexts, number, retired);
+            retirementHistory = history;
         }
         lockFreeReader.publish();
     }
 
     /**
      * If the new seen-set has a higher retirement number, adds that number and the removal of the retired actors'
-     * entries to the batch. Returns the resulting mark.
+     * checkpoints to the batch. Returns the resulting mark.
      */
     private RetirementMark applyRetirement(DotSet after, WriteBatch batch) {
         if (after.retiredThrough() <= seen.retiredThrough()) {

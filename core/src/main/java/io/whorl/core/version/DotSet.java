@@ -154,7 +154,7 @@ public final class DotSet {
     }
 
     /** Returns true if the retirement mark covers all dots of the actor. */
-    private boolean covers(Actor actor) {
+    public boolean covers(Actor actor) {
         if (retiredThrough == 0 || first(actor) >= 0) {
             return false;
         }

@@ -14,7 +14,6 @@ import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.RetirementState;
-import io.whorl.core.spi.Space;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
@@ -70,6 +69,5 @@ class LaneRetirementTest {
         storage.full = false;
         assertThat(lane.retryUnfinished(true)).isFalse();
         assertThat(replica.seen().retiredThrough()).isEqualTo(7);
-        assertThat(storage.entries(Space.DOTS)).isEmpty();
     }
 }

@@ -66,7 +66,7 @@ class FullDiskReplicaTest {
 
         replica.maintenance().updateRetiredActors(retired);
         assertThat(replica.seen().retiredThrough()).isEqualTo(7);
-        assertThat(storage.entries(Space.DOTS)).isEmpty();
+        assertPrunesLogWithoutCheckpoint();
     }
 
     @Test
@@ -79,7 +79,15 @@ class FullDiskReplicaTest {
         assertThat(replica.logged()).isEqualTo(DotSet.range(actor(1), 1, 1));
 
         replica.repair().joinSeen(peerSeen);
+        assertPrunesLogWithoutCheckpoint();
+    }
+
+    private void assertPrunesLogWithoutCheckpoint() {
+        replica.markDurable(replica.seen());
+        replica.maintenance().prune(List.of(replica.seen()), Long.MAX_VALUE);
         assertThat(storage.entries(Space.DOTS)).isEmpty();
+        assertThat(storage.get(Space.META, ReplicaKeys.seen(ID, false, actor(1))))
+                .isNull();
     }
 
     @Test

@@ -39,6 +39,8 @@ import java.util.TreeSet;
  *                 processed
  * c, u8 copy      the retirement mark, twice (copies 0 and 1): varint retirement number of the seen-set (0: none),
  *                 varint newest freeze that the replica has reported for
+ * c, 2, 0         the dots of recently retired actors, see {@code RetirementHistory}
+ * c, 3, 0         the ages of the dots that are kept for followers, see {@code LogRetention}
  * n               i64, the origin of the replica's counter subtotals; removed if a subtotal may have been lost
  * i, index, entry empty: an entry of the index with this number (i64); see {@code TermCodec}
  * b, index        the build mark of that index: the last key whose entries are stored; empty: all keys
@@ -155,14 +157,6 @@ public final class ReplicaKeys {
         LONGS.set(bytes, offset + REPLICA_BYTES + ACTOR_BYTES, counter);
     }
 
-    /** Returns the key prefix of an actor's dot log entries. */
-    public static byte[] dots(ReplicaId replica, Actor actor) {
-        byte[] bytes = new byte[REPLICA_BYTES + ACTOR_BYTES];
-        put(bytes, 0, replica);
-        put(bytes, REPLICA_BYTES, actor);
-        return bytes;
-    }
-
     public static Dot dotOf(byte[] stored) {
         ByteBuffer bytes = ByteBuffer.wrap(stored, REPLICA_BYTES, stored.length - REPLICA_BYTES);
         return new Dot(actor(bytes), bytes.getLong());
@@ -197,6 +191,21 @@ public final class ReplicaKeys {
     public static byte[] retirement(ReplicaId replica, boolean second) {
         byte[] bytes = tagged(RETIREMENT, replica, 1);
         bytes[1 + REPLICA_BYTES] = (byte) (second ? 1 : 0);
+        return bytes;
+    }
+
+    public static byte[] retirementHistory(ReplicaId replica) {
+        return besideRetirement(replica, 2);
+    }
+
+    public static byte[] logAges(ReplicaId replica) {
+        return besideRetirement(replica, 3);
+    }
+
+    /** Every release erases such a key with the replica. It is longer than the key of the mark, so none mistakes it for that. */
+    private static byte[] besideRetirement(ReplicaId replica, int number) {
+        byte[] bytes = tagged(RETIREMENT, replica, 2);
+        bytes[1 + REPLICA_BYTES] = (byte) number;
         return bytes;
     }
 

@@ -199,7 +199,7 @@ public final class DotLog {
 
     /** Removes entries, and adds their dots to the checkpoint in the same batch. */
     public void remove(DotSet pruned, DotSet seen, WriteBatch batch) {
-        checkpoint(pruned, seen, batch);
+        checkpoint(pruned.only(actor -> !seen.covers(actor)), seen, batch);
         for (DotRange range : pruned.ranges()) {
             byte[] from = ReplicaKeys.dot(replica, range.actor(), range.from());
             if (range.from() == range.to()) {
@@ -213,17 +213,11 @@ public final class DotLog {
     }
 
     /**
-     * Removes the entries and checkpoints of retired actors. No replica lacks any of their dots, and the retirement's
-     * number covers them.
+     * Removes the checkpoints of retired actors, because the retirement's number covers their dots. Their entries are pruned
+     * like any others, since followers may still need them.
      */
     public void removeRetired(DotSet seen, Predicate<Actor> retired, WriteBatch batch) {
-        DotSet retiredDots = dots().only(retired);
-        for (Actor actor : retiredDots.actors()) {
-            byte[] prefix = ReplicaKeys.dots(replica, actor);
-            batch.deleteRange(Space.DOTS, prefix, ReplicaKeys.end(prefix));
-        }
         checkpoints.remove(seen.only(retired).actors(), batch);
-        logged.set(dots().minus(retiredDots));
     }
 
     /** Returns the first {@code count} dots in order, which a log over its limit drops. */
