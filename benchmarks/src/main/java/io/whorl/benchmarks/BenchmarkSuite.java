@@ -1,5 +1,6 @@
 package io.whorl.benchmarks;
 
+import io.whorl.benchmarks.aged.AgedBenchmark;
 import io.whorl.benchmarks.calls.CallsBenchmark;
 import io.whorl.benchmarks.changes.ChangesBenchmark;
 import io.whorl.benchmarks.footprint.ConsoleCost;
@@ -49,6 +50,15 @@ enum BenchmarkSuite {
     BACKUP(BackupBenchmark.class, "-Xmx2g"),
     /** The options are the folder for the data, and the memory budgets in MiB. */
     OUTGROWN(OutgrownBenchmark.class, "-Xmx1g"),
+    /** The suite follows the references of the JDK's collections to measure a node's heap. */
+    AGED(
+            AgedBenchmark.class,
+            "-Xmx1g",
+            "--add-opens=java.base/java.lang=ALL-UNNAMED",
+            "--add-opens=java.base/java.util=ALL-UNNAMED",
+            "--add-opens=java.base/java.util.concurrent=ALL-UNNAMED",
+            "--add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED"),
+
     GROW(GrowBenchmark.class, "-Xmx1g"),
     NODES(ManyNodesBenchmark.class, "-Xms4g", "-Xmx4g");
 
