@@ -8,6 +8,7 @@ import io.whorl.core.transaction.TransactionCoordinator;
 import io.whorl.internal.request.FailureTranslator;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.ConcurrentModificationException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +18,16 @@ import java.util.TreeMap;
 
 /** One run of a transaction's body. It reads each register once, and buffers the writes. Confined to the body's thread. */
 final class BufferedTransaction implements Transaction {
+    /** Values that never existed together can send a body in circles. Each check doubles this number. */
+    private static final int REPEATED_READS_BEFORE_CHECK = 64;
+
     private final TransactionRequests requests;
     private final Thread owner = Thread.currentThread();
     private final Map<RegisterAddress, UsedRegister> used = new TreeMap<>();
     private boolean ended;
+    private long repeatedReads;
+    private long nextCheck = REPEATED_READS_BEFORE_CHECK;
+    private boolean isStale;
 
     BufferedTransaction(TransactionRequests requests) {
         this.requests = requests;
@@ -52,6 +59,9 @@ final class BufferedTransaction implements Transaction {
                 requireCapacity(unread.size());
             }
         }
+        if (unread.isEmpty()) {
+            onRepeatedRead();
+        }
         requireSpace(unread.values().stream().mapToLong(UsedRegister::bytes).sum());
         requests.read(List.copyOf(unread.values()));
         used.putAll(unread);
@@ -64,6 +74,24 @@ final class BufferedTransaction implements Transaction {
             }
         });
         return Collections.unmodifiableMap(values);
+    }
+
+    /** A read that sends no request would notice neither a conflict, nor the deadline, nor an interrupt. */
+    private void onRepeatedRead() {
+        requests.requireMayContinue();
+        if (!isStale && ++repeatedReads == nextCheck) {
+            nextCheck *= 2;
+            isStale = !requests.validate(List.copyOf(used.values()));
+        }
+        if (isStale) {
+            throw new ConcurrentModificationException(
+                    "a register has changed since this transaction read it; let this exception end the body, which then runs again");
+        }
+    }
+
+    /** Returns true if a read has failed because of a conflict, so that neither a result nor an exception of the run counts. */
+    boolean isStale() {
+        return isStale;
     }
 
     /** Names the bucket, because the caller of {@code transact} may use several. */

@@ -257,6 +257,15 @@ final class TransactionRequests {
         return timedOut;
     }
 
+    /** Fails like a read if the caller was interrupted, or the deadline has passed. */
+    void requireMayContinue() {
+        if (Thread.currentThread().isInterrupted()) {
+            throw readFailed(new RequestInterruptedException(
+                    Outcome.NOT_APPLIED, "transact: nothing was written, because the calling thread was interrupted"));
+        }
+        requireTime();
+    }
+
     private long requireTime() {
         long remaining = remainingNanos();
         if (remaining <= 0) {

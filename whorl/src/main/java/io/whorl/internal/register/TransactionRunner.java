@@ -75,7 +75,7 @@ public final class TransactionRunner {
             try {
                 result = body.apply(transaction);
             } catch (Exception | AssertionError thrown) {
-                if (isJustified(thrown, transaction.end())) {
+                if (!transaction.isStale() && isJustified(thrown, transaction.end())) {
                     throw thrown;
                 }
                 backOff(platform.nanoTime() - startedAt);
@@ -88,7 +88,7 @@ public final class TransactionRunner {
                 requireTimeForAttempt();
                 continue;
             }
-            if (requests.commit(used, conflicts > 0, !isFirstRun)) {
+            if (!transaction.isStale() && requests.commit(used, conflicts > 0, !isFirstRun)) {
                 return result;
             }
             long attemptNanos = platform.nanoTime() - startedAt;
