@@ -49,10 +49,12 @@ final class CommandExecution<T> implements ExpiringFunction<byte[]> {
         return Optional.of(entry.getStateBytes(request.getBackwardCompatibilityVersion()));
     }
 
-    /** Tokens that were forced in above the capacity would not come back with a new state. */
+    /** A state may expire only if a new one would have the same tokens. */
     private static ExpirationAfterWriteStrategy defaultExpiry(RemoteBucketState state) {
         for (Bandwidth limit : state.getConfiguration().getBandwidths()) {
-            if (state.getAvailableTokens() > limit.getCapacity()) {
+            if (state.getAvailableTokens() > limit.getCapacity()
+                    || limit.getInitialTokens() != limit.getCapacity()
+                    || limit.isUseAdaptiveInitialTokens()) {
                 return ExpirationAfterWriteStrategy.none();
             }
         }

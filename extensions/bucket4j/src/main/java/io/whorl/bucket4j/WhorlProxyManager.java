@@ -25,8 +25,10 @@ import java.util.function.Function;
  * {@link io.whorl.api.WhorlException}; if its outcome is unknown, it may have consumed its tokens.
  *
  * <p>Unless the configuration says otherwise, the time is that of {@link BucketOperations#clusterTime}, and a key expires
- * ten seconds after its token bucket would be full again. A key with more tokens than its capacity does not expire. If the
- * bucket is dropped, the next command creates it again.
+ * ten seconds after its token bucket would be full again. A key does not expire if it has more tokens than its capacity, or
+ * if its limit does not start full. If the bucket is dropped, the next command creates it again.
+ *
+ * <p>The commands that wait for one key on a node or client share a read and a write.
  */
 public final class WhorlProxyManager extends AbstractProxyManager<String> {
     private final BucketOperations whorl;

@@ -124,4 +124,19 @@ class WhorlProxyManagerTest {
         assertThat(limitOf(0, "carol").tryConsume(1)).isTrue();
         assertThat(limitOf(1, "carol").tryConsume(1)).isFalse();
     }
+
+    @Test
+    void a_limit_that_starts_empty_admits_a_rare_caller() {
+        BucketConfiguration startsEmpty = BucketConfiguration.builder()
+                .addLimit(limit -> limit.capacity(10)
+                        .refillIntervally(10, Duration.ofDays(1))
+                        .initialTokens(0))
+                .build();
+        BucketProxy limit =
+                new WhorlProxyManager(cluster.node(0), "rate-limits").builder().build("frank", () -> startsEmpty);
+
+        assertThat(limit.tryConsume(1)).isFalse();
+        cluster.advance(Duration.ofDays(30));
+        assertThat(limit.tryConsume(1)).isTrue();
+    }
 }

@@ -4,14 +4,13 @@ import io.whorl.api.Bucket;
 import io.whorl.api.RequestKind;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.Op;
-import io.whorl.internal.update.FunctionUpdate;
-import io.whorl.internal.update.UpdateLoop;
+import io.whorl.internal.update.CombinedCompute;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** A {@link Bucket#compute} whose time to live depends on its result. The adapter for Bucket4j needs that. */
+/** Runs a {@link CombinedCompute}, whose time to live depends on its result. The adapter for Bucket4j needs that. */
 public final class ExpiringCompute<K, V> {
     private final BucketView<K, V> view;
 
@@ -36,15 +35,14 @@ public final class ExpiringCompute<K, V> {
     }
 
     /** The asynchronous form of {@link #await}. */
-    public CompletableFuture<Optional<V>> start(K key, ExpiringFunction<V> function) {
+    public CompletableFuture<Void> start(K key, ExpiringFunction<V> function) {
         return op(key, function).start();
     }
 
-    private Op<Optional<V>> op(K key, ExpiringFunction<V> function) {
-        return Op.counted(view.requests(), RequestKind.UPDATE, () -> {
-            FunctionUpdate<V, Optional<V>> update =
-                    FunctionUpdate.compute(view, view.encoding().key(key), function);
-            return new UpdateLoop<>(view.requests(), update.expiringBy(result -> function.timeToLive()));
-        });
+    private Op<Void> op(K key, ExpiringFunction<V> function) {
+        return Op.counted(
+                view.requests(),
+                RequestKind.UPDATE,
+                () -> new CombinedCompute<>(view, view.encoding().key(key), function, function::timeToLive).prepare());
     }
 }

@@ -194,6 +194,7 @@ public final class UpdateQueues {
         private final long number;
         private long enteredAtBegin;
         private volatile boolean granted;
+        private volatile Object offer;
         private boolean isWaiting = true;
         private boolean ended;
 
@@ -350,6 +351,24 @@ public final class UpdateQueues {
         public void share(Object request, Object result) {
             synchronized (queues) {
                 queue.shared = new SharedUpdateResult(request, enteredAtBegin, result);
+            }
+        }
+
+        /** Offers the work of this turn to the turns ahead of it. */
+        public void offer(Object work) {
+            offer = work;
+        }
+
+        /**
+         * Returns the offers of the waiting turns, in their order. Blocking and asynchronous turns are kept apart, because
+         * the former may overtake the latter.
+         */
+        public List<Object> waitingOffers() {
+            synchronized (queues) {
+                return queue.waiting.stream()
+                        .filter(turn -> turn.offer != null && turn.isBlocking == isBlocking)
+                        .map(turn -> turn.offer)
+                        .toList();
             }
         }
 

@@ -4,7 +4,6 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.internal.bucket.BucketView;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -20,9 +19,6 @@ public final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
     private final BucketView<?, V> view;
     private final Function<Optional<V>, Optional<V>> function;
     private final Function<Optional<V>, R> toResult;
-
-    /** Gives the time to live of a result; null if that of the handle applies. */
-    private Function<? super V, Optional<Duration>> timeToLive;
 
     private Optional<V> value = Optional.empty();
 
@@ -66,12 +62,6 @@ public final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
                 Function.identity());
     }
 
-    /** Makes the time to live depend on the value that is written. If the function gives none, the handle's applies. */
-    public FunctionUpdate<V, R> expiringBy(Function<? super V, Optional<Duration>> function) {
-        timeToLive = function;
-        return this;
-    }
-
     @Override
     boolean isExclusive() {
         return true;
@@ -91,14 +81,7 @@ public final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
             return current.map(deleted -> view.deleteIfUnchanged(result));
         }
         // Identity, not equality: the function may have modified the value in place, or may mean to renew its expiry.
-        return value == current
-                ? Optional.empty()
-                : Optional.of(writerOf(value.get()).update(value.get(), result));
-    }
-
-    private BucketView<?, V> writerOf(V result) {
-        Optional<Duration> time = timeToLive == null ? Optional.empty() : timeToLive.apply(result);
-        return time.isPresent() ? view.expireAfter(time.get()) : view;
+        return value == current ? Optional.empty() : Optional.of(view.update(value.get(), result));
     }
 
     @Override

@@ -80,6 +80,9 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
         return false;
     }
 
+    /** Called when the last result of {@link #writeAfter} is known not to have been applied. */
+    void onNotApplied() {}
+
     /** Returns a value that is equal for calls that can share one result. */
     Object request() {
         return this;
@@ -241,6 +244,9 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
 
         @Override
         public UpdateStep<R> onFailure(RuntimeException failure) {
+            if (failure instanceof WhorlException known && known.outcome() == Outcome.NOT_APPLIED) {
+                onNotApplied();
+            }
             if (failure instanceof RequestInterruptedException e && e.outcome() == Outcome.NOT_APPLIED) {
                 throw interrupted();
             }
@@ -253,6 +259,7 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
     }
 
     private UpdateStep<R> afterConflict(ReadResult seen, Record current) {
+        onNotApplied();
         conflicts++;
         retryPolicy.onConflict();
         requireTimeForRetry();
@@ -285,6 +292,7 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
 
     private void requireTimeForRetry() {
         if (conflicts > 0 && !retryPolicy.hasTimeForWrite()) {
+            onNotApplied();
             throw outOfTime("others had changed the key " + conflicts + (conflicts == 1 ? " time" : " times")
                     + ", each time after it was read for this " + name);
         }

@@ -1,0 +1,111 @@
+package io.whorl.bucket4j;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.github.bucket4j.BucketConfiguration;
+import io.github.bucket4j.distributed.BucketProxy;
+import io.whorl.api.Outcome;
+import io.whorl.api.WhorlException;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.VirtualTime;
+import io.whorl.testkit.simulation.product.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests on virtual time many simultaneous calls for one key, on a slow network. */
+class HotLimitTest {
+    private static final int TOKENS = 100;
+    private static final int CALLS = 240;
+    private static final BucketConfiguration DAILY = BucketConfiguration.builder()
+            .addLimit(limit -> limit.capacity(TOKENS).refillIntervally(TOKENS, Duration.ofDays(1)))
+            .build();
+
+    private final List<Boolean> results = new ArrayList<>();
+    private final List<Outcome> failures = new ArrayList<>();
+    private final List<Thread> callers = new ArrayList<>();
+    private World world;
+    private SimulatedCluster cluster;
+
+    private void run(World.Task script) {
+        VirtualTime.run(started -> {
+            world = started;
+            cluster = world.cluster("limits")
+                    .options(config -> config.with(NodeOptions.PARTITIONS, 2))
+                    .start();
+            limits(0);
+            cluster.awaitReady();
+            cluster.network().conditions().delay = 1;
+            cluster.network().conditions().delayMean = Duration.ofMillis(40).toNanos();
+            script.run();
+        });
+    }
+
+    private WhorlProxyManager limits(int node) {
+        return new WhorlProxyManager(cluster.node(node), "rate-limits");
+    }
+
+    private BucketProxy limit(int node) {
+        return limits(node).builder().build("alice", () -> DAILY);
+    }
+
+    private void startCall(int node) {
+        world.spawn(cluster.platform(node), "caller", () -> {
+            callers.add(Thread.currentThread());
+            try {
+                results.add(limit(node).tryConsume(1));
+            } catch (WhorlException e) {
+                failures.add(e.outcome());
+            }
+        });
+    }
+
+    private void awaitCalls() throws InterruptedException {
+        world.await("all calls have ended", () -> results.size() + failures.size() == CALLS);
+    }
+
+    @Test
+    void every_call_is_answered_and_exactly_the_tokens_are_granted() {
+        run(() -> {
+            for (int i = 0; i < CALLS / 2; i++) {
+                startCall(i % 3);
+                limits(i % 3)
+                        .asAsync()
+                        .builder()
+                        .build("alice", () -> CompletableFuture.completedFuture(DAILY))
+                        .tryConsume(1)
+                        .thenAccept(results::add);
+            }
+            awaitCalls();
+
+            assertThat(failures).isEmpty();
+            assertThat(Collections.frequency(results, true)).isEqualTo(TOKENS);
+        });
+    }
+
+    @Test
+    void interrupted_calls_and_those_that_share_their_writes_report_true_outcomes() {
+        run(() -> {
+            limit(0).forceAddTokens(CALLS);
+            for (int i = 0; i < CALLS; i++) {
+                startCall(0);
+                world.sleep(Duration.ofMillis(20));
+                if (i % 3 == 2) {
+                    callers.get(Math.max(0, callers.size() - 1 - i % 13)).interrupt();
+                }
+            }
+            awaitCalls();
+            world.sleep(Duration.ofSeconds(10));
+
+            int consumed = TOKENS + CALLS - (int) limit(0).getAvailableTokens();
+            assertThat(results).containsOnly(true);
+            assertThat(failures).contains(Outcome.NOT_APPLIED, Outcome.UNKNOWN);
+            assertThat(consumed)
+                    .isBetween(results.size(), results.size() + Collections.frequency(failures, Outcome.UNKNOWN));
+        });
+    }
+}
