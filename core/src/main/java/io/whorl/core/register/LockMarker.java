@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * <p>The oldest releases write no marker. Their locks are not protected, because an application's value can look the same.
  */
 public final class LockMarker {
-    /** The bytes are 0xff, "whlock" and 0xfe. {@code LockValues} in the module whorl-backup has the same number. */
+    /** The bytes are 0xff, "whlock" and 0xfe. */
     public static final long VALUE = 0xff77686c6f636bfeL;
 
     /** The size of a lock's value, including the marker. */

@@ -2,23 +2,12 @@ package io.whorl.shedlock;
 
 import io.whorl.BucketOperations;
 import io.whorl.api.AccessDeniedException;
-import io.whorl.api.Codec;
-import io.whorl.api.Outcome;
-import io.whorl.api.OverloadedException;
-import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.Registers;
-import io.whorl.api.ReplicasFailedException;
-import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
+import io.whorl.internal.register.JobLock;
+import io.whorl.internal.register.LocksHandle;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiFunction;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -31,24 +20,12 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  *
  * <p>Times are those of {@link BucketOperations#clusterTime}, so one wrong clock does not shorten a lock.
  * While a majority of the register's replicas is unreachable, the methods throw a {@link WhorlException}, and ShedLock does
- * not run the job. Only {@code unlock} first keeps trying for 15 seconds.
+ * not run the job. Only {@code unlock} first waits for at least 15 seconds, and then keeps trying in the background.
  *
- * <p>{@link io.whorl.api.Locks} would not do here, because it renews a lock beyond {@code lockAtMostFor}, and releases it
- * when its node stops.
+ * <p>A call that fails or is interrupted leaves no lock behind. A closing node or client waits up to five seconds for its
+ * jobs to unlock. A job that runs on keeps its lock until {@code lockAtMostFor} has passed.
  */
 public final class WhorlLockProvider implements ExtensibleLockProvider {
-    /** An acquisition with an unknown outcome may hold the lock, and then no instance would run the job. */
-    private static final int MAX_ATTEMPTS = 3;
-
-    /** A shutdown waits for a job's unlock, and Spring and Kubernetes give a shutdown 30 s. */
-    private static final Duration MAX_UNLOCK_WAIT = Duration.ofSeconds(15);
-
-    private static final Duration UNLOCK_RETRY_PAUSE = Duration.ofMillis(200);
-    private static final Duration MAX_DURATION = ChronoUnit.MILLENNIA.getDuration();
-
-    /** Not the JDK's random UUIDs, which the tests of applications replace with a constant. */
-    private static final SecureRandom OWNERS = new SecureRandom();
-
     private final BucketOperations whorl;
     private final String bucket;
 
@@ -62,13 +39,13 @@ public final class WhorlLockProvider implements ExtensibleLockProvider {
     public WhorlLockProvider(BucketOperations whorl, String bucket) {
         this.whorl = Objects.requireNonNull(whorl, "whorl");
         this.bucket = Objects.requireNonNull(bucket, "bucket");
-        registers();
+        locks();
     }
 
     /** Opens the bucket for each call, so that jobs continue after it was dropped. */
-    private Registers<String, String> registers() {
+    private LocksHandle locks() {
         try {
-            return whorl.registers(bucket, Codec.utf8(), Codec.utf8());
+            return (LocksHandle) whorl.locks(bucket);
         } catch (AccessDeniedException e) {
             throw new AccessDeniedException(
                     "ShedLock needs the bucket '" + bucket + "'. If it does not exist, create it"
@@ -78,112 +55,29 @@ public final class WhorlLockProvider implements ExtensibleLockProvider {
 
     @Override
     public Optional<SimpleLock> lock(LockConfiguration configuration) {
-        return take(configuration, new UUID(OWNERS.nextLong(), OWNERS.nextLong()).toString(), true);
+        return locks().tryAcquireForJob(
+                        configuration.getName(), configuration.getLockAtMostFor(), configuration.getLockAtLeastFor())
+                .map(lock -> new HeldJobLock(configuration, lock));
     }
 
-    /** Acquires a lock that is free, or extends one that the owner holds. */
-    private Optional<SimpleLock> take(LockConfiguration configuration, String owner, boolean mayBeFree) {
-        Duration atMost = capped(configuration.getLockAtMostFor());
-        Duration atLeast = capped(configuration.getLockAtLeastFor());
-        return change(configuration.getName(), (stored, now) -> {
-                    boolean mayTake = stored.filter(lease -> lease.isHeldAt(now))
-                            .map(lease -> lease.owner().equals(owner))
-                            .orElse(mayBeFree);
-                    return mayTake ? Optional.of(new JobLease(now.plus(atMost), owner)) : stored;
-                })
-                .filter(lease -> lease.owner().equals(owner) && (mayBeFree || lease.isHeldAt(whorl.clusterTime())))
-                .map(lease -> new HeldJobLock(
-                        configuration, owner, lease.end().minus(atMost).plus(atLeast)));
-    }
+    private static final class HeldJobLock extends AbstractSimpleLock {
+        private final JobLock lock;
 
-    private static Duration capped(Duration duration) {
-        return duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration;
-    }
-
-    /**
-     * Changes a lock's register, and returns its value afterwards.
-     *
-     * @param function receives the stored lease and the time. It must be idempotent, because unknown outcomes are retried
-     */
-    private Optional<JobLease> change(
-            String name, BiFunction<Optional<JobLease>, Instant, Optional<JobLease>> function) {
-        Registers<String, String> registers = registers();
-        for (int attempt = 1; ; attempt++) {
-            try {
-                return registers
-                        .compute(
-                                name,
-                                stored -> function.apply(parse(name, stored), whorl.clusterTime())
-                                        .map(JobLease::text))
-                        .current()
-                        .map(held -> JobLease.parse(held.value(), bucket, name));
-            } catch (WhorlException e) {
-                if (e.outcome() != Outcome.UNKNOWN
-                        || attempt == MAX_ATTEMPTS
-                        || Thread.currentThread().isInterrupted()) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private Optional<JobLease> parse(String name, Optional<String> stored) {
-        return stored.map(text -> JobLease.parse(text, bucket, name));
-    }
-
-    private final class HeldJobLock extends AbstractSimpleLock {
-        private final String owner;
-        private final Instant earliestEnd;
-
-        HeldJobLock(LockConfiguration configuration, String owner, Instant earliestEnd) {
+        HeldJobLock(LockConfiguration configuration, JobLock lock) {
             super(configuration);
-            this.owner = owner;
-            this.earliestEnd = earliestEnd;
+            this.lock = lock;
         }
 
-        /** A job often ends by an interrupt, which must not leave the lock taken for all of {@code lockAtMostFor}. */
         @Override
         protected void doUnlock() {
-            boolean wasInterrupted = Thread.interrupted();
-            try {
-                unlockOnceAvailable();
-            } finally {
-                if (wasInterrupted) {
-                    Thread.currentThread().interrupt();
-                }
-            }
-        }
-
-        /** Outlasts a short outage, after which the job would otherwise be skipped until {@code lockAtMostFor} has passed. */
-        private void unlockOnceAvailable() {
-            long deadline = System.nanoTime() + MAX_UNLOCK_WAIT.toNanos();
-            while (true) {
-                try {
-                    change(lockConfiguration.getName(), this::unlocked);
-                    return;
-                } catch (QuorumUnavailableException
-                        | RequestTimedOutException
-                        | ReplicasFailedException
-                        | OverloadedException e) {
-                    if (System.nanoTime() - deadline >= 0
-                            || Thread.currentThread().isInterrupted()) {
-                        throw e;
-                    }
-                    LockSupport.parkNanos(this, UNLOCK_RETRY_PAUSE.toNanos());
-                }
-            }
-        }
-
-        private Optional<JobLease> unlocked(Optional<JobLease> stored, Instant now) {
-            if (stored.filter(lease -> lease.owner().equals(owner)).isEmpty()) {
-                return stored;
-            }
-            return Optional.of(new JobLease(earliestEnd, owner)).filter(lease -> lease.isHeldAt(now));
+            lock.release();
         }
 
         @Override
         protected Optional<SimpleLock> doExtend(LockConfiguration extended) {
-            return take(extended, owner, false);
+            return lock.extend(extended.getLockAtMostFor(), extended.getLockAtLeastFor())
+                    ? Optional.of(new HeldJobLock(extended, lock))
+                    : Optional.empty();
         }
     }
 }

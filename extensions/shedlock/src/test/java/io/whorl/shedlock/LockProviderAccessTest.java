@@ -1,6 +1,5 @@
 package io.whorl.shedlock;
 
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.whorl.Tls;
@@ -48,7 +47,7 @@ class LockProviderAccessTest {
             node.registers("shedlock", Codec.utf8(), Codec.utf8());
 
             LockConfiguration job = new LockConfiguration(Instant.EPOCH, "nightly", Duration.ofHours(1), Duration.ZERO);
-            assertThat(new WhorlLockProvider(client, "shedlock").lock(job)).isPresent();
+            new WhorlLockProvider(client, "shedlock").lock(job).orElseThrow().unlock();
         }
     }
 }

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import net.javacrumbs.shedlock.core.DefaultLockingTaskExecutor;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -36,6 +35,8 @@ class WhorlLockProviderTest {
 
     @AfterAll
     static void stop() {
+        // An orderly close would wait for the locks that the tests have kept.
+        cluster.advance(Duration.ofDays(1));
         cluster.close();
     }
 
@@ -82,18 +83,15 @@ class WhorlLockProviderTest {
     }
 
     @Test
-    @Tag("slow")
-    void an_unlock_outlasts_a_short_outage() throws InterruptedException {
-        SimpleLock held = lock(0, "outage").orElseThrow();
-        cluster.isolate(0);
-        Thread unlocking = new Thread(held::unlock);
-        unlocking.start();
-        Waits.await("an attempt has failed").until(() -> LockSupport.getBlocker(unlocking) == held);
+    void a_lock_is_gone_with_its_bucket() {
+        LockProvider provider = new WhorlLockProvider(cluster.node(0), "dropped");
+        SimpleLock unlocking = provider.lock(job("first", 2, 1)).orElseThrow();
+        SimpleLock extending = provider.lock(job("second", 2, 1)).orElseThrow();
+        cluster.node(0).dropBucket("dropped");
 
-        cluster.heal();
-        unlocking.join();
-
-        assertThat(lock(1, "outage")).isPresent();
+        unlocking.unlock();
+        assertThat(extending.extend(HOUR, Duration.ZERO)).isEmpty();
+        assertThat(provider.lock(job("first", 2, 0))).isPresent();
     }
 
     @Test

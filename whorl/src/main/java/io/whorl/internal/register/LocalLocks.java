@@ -19,11 +19,12 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class LocalLocks {
     private static final int MAX_CLAIMS = 1_024;
 
-    /** How long closing waits for locks to be released. It takes that long only if replicas are unresponsive. */
+    /** How long closing waits for locks to be released. It takes that long if replicas are unresponsive, or a job runs. */
     private static final long RELEASE_TIMEOUT_NANOS = 5_000_000_000L;
 
     private final Map<UUID, LockHandle> held = new ConcurrentHashMap<>();
     private final Set<CompletableFuture<Void>> releases;
+    private final Set<JobLock> jobs;
 
     /** By owner, least recently used first; guarded by itself. */
     private final Map<UUID, LeaseObserver> claims = new LinkedHashMap<>(16, 0.75f, true);
@@ -36,6 +37,7 @@ public final class LocalLocks {
     public LocalLocks(Platform platform) {
         this.platform = platform;
         this.releases = platform.newConcurrentSet();
+        this.jobs = platform.newConcurrentSet();
         this.turns = new LocalLockTurns(platform);
         this.id = platform.randomUuid().getLeastSignificantBits();
     }
@@ -67,6 +69,16 @@ public final class LocalLocks {
         held.remove(owner.id());
     }
 
+    /** Makes {@link #releaseAll} give a job time to end. Returns false if it is too late for that. */
+    boolean add(JobLock job) {
+        jobs.add(job);
+        return !closed;
+    }
+
+    void remove(JobLock job) {
+        jobs.remove(job);
+    }
+
     /** Returns the owner's lock if it was acquired through this node or client, and is neither closed nor lost. */
     Optional<LockHandle> find(LockOwnership owner) {
         return Optional.ofNullable(held.get(owner.id()));
@@ -85,6 +97,7 @@ public final class LocalLocks {
     public CompletableFuture<Void> releaseAll() {
         closed = true;
         held.values().forEach(LockHandle::surrender);
+        jobs.forEach(job -> track(job.releasedWithin(RELEASE_TIMEOUT_NANOS)));
         return CompletableFuture.allOf(releases.toArray(CompletableFuture<?>[]::new));
     }
 

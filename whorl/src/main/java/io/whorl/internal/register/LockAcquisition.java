@@ -62,7 +62,7 @@ final class LockAcquisition {
     private final Duration wait;
     private final long deadline;
     private final LockQueue queue;
-    private final LockClaim claim;
+    private final LockClaim<LockOwnership> claim;
     private int extraAttempts;
 
     /** What the caller knows after an attempt. */
@@ -113,7 +113,7 @@ final class LockAcquisition {
         this.wait = wait;
         this.deadline = platform.nanoTime() + TimeUnit.NANOSECONDS.convert(wait);
         this.queue = new LockQueue(ops, locks, ops.encoding().key(key), self);
-        this.claim = new LockClaim(ops, locks, key, self);
+        this.claim = new LockClaim<>(ops, locks, key, self);
     }
 
     Lock acquire() {
@@ -219,7 +219,7 @@ final class LockAcquisition {
         long sentAt = platform.nanoTime();
         Change<LockOwnership> change;
         try {
-            change = claim.write(state.stored());
+            change = claim.write(state.stored(), self);
         } catch (WhorlException e) {
             return unanswered(e, e.outcome() == Outcome.UNKNOWN);
         }

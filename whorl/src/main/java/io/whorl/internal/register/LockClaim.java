@@ -23,14 +23,14 @@ import java.util.function.Function;
  * any of them may have been applied, so that a call that fails can remove the owner again. Confined to the caller's
  * thread.
  */
-final class LockClaim {
+final class LockClaim<V> {
     /** How long a withdrawal waits for its release, which then continues in the background. */
     private static final long RELEASE_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final RegisterOps<String, LockOwnership> ops;
+    private final RegisterOps<String, V> ops;
     private final LocalLocks locks;
     private final String key;
-    private final LockOwnership owner;
+    private final LeaseOwner<V> owner;
 
     /**
      * The writes that are in flight, were applied, or have an unknown outcome; null if there is none. The future completes
@@ -41,16 +41,16 @@ final class LockClaim {
     /** True if the caller has seen a write fail with an unknown outcome. */
     private boolean hasUnknownWrite;
 
-    LockClaim(RegisterOps<String, LockOwnership> ops, LocalLocks locks, String key, LockOwnership owner) {
+    LockClaim(RegisterOps<String, V> ops, LocalLocks locks, String key, LeaseOwner<V> owner) {
         this.ops = ops;
         this.locks = locks;
         this.key = key;
         this.owner = owner;
     }
 
-    /** Writes the owner, on the condition that the register is still as it was read. */
-    Change<LockOwnership> write(Optional<Held<LockOwnership>> current) {
-        RegisterOperation write = ops.writeRequest(key, current, owner);
+    /** Writes the owner's value, on the condition that the register is still as it was read. */
+    Change<V> write(Optional<Held<V>> current, V value) {
+        RegisterOperation write = ops.writeRequest(key, current, value);
         CompletableFuture<Boolean> earlierWrites = possibleWrites;
         RegisterResult result;
         try {
@@ -97,7 +97,7 @@ final class LockClaim {
             return;
         }
         if (mayBeStored()) {
-            LockRelease release = new LockRelease(ops, locks, key, owner);
+            LockRelease<V> release = new LockRelease<>(ops, locks, key, owner);
             release.startAfter(possibleWrites);
             release.await(RELEASE_WAIT_NANOS);
         }

@@ -315,7 +315,7 @@ final class LockHandle implements Lock {
     @Override
     public void close() {
         if (end()) {
-            LockRelease release = release();
+            LockRelease<LockOwnership> release = release();
             requests.requireMayBlock();
             // Uninterruptible: jobs often end by an interrupt, and the next owner should not have to wait a whole
             // lease.
@@ -323,8 +323,8 @@ final class LockHandle implements Lock {
         }
     }
 
-    private LockRelease release() {
-        LockRelease release = new LockRelease(ops, locks, key, owner);
+    private LockRelease<LockOwnership> release() {
+        LockRelease<LockOwnership> release = new LockRelease<>(ops, locks, key, owner);
         locks.remove(owner);
         release.start(version(), hasUnknownWrite);
         return release;

@@ -16,7 +16,7 @@ import java.util.UUID;
  * @param id a random number
  * @param process a random number that identifies the owner's JVM; 0 if the owner runs a version that does not write one
  */
-public record LockOwnership(long leaseNanos, UUID id, long process) {
+public record LockOwnership(long leaseNanos, UUID id, long process) implements LeaseOwner<LockOwnership> {
     static final Duration MIN_LEASE = Duration.ofMillis(100);
     static final Duration MAX_LEASE = Duration.ofDays(1);
 
@@ -34,6 +34,11 @@ public record LockOwnership(long leaseNanos, UUID id, long process) {
     LockOwnership revoked() {
         return new LockOwnership(
                 Math.min(leaseNanos, MAX_NOTICE_NANOS), new UUID(0, id.getLeastSignificantBits()), process);
+    }
+
+    @Override
+    public boolean mustRelease(LockOwnership stored) {
+        return stored.equals(this) || stored.equals(revoked());
     }
 
     /** The upper half of a random UUID is never 0, because it contains the version bits. */

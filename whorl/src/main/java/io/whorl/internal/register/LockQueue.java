@@ -266,7 +266,7 @@ final class LockQueue {
             remove(own);
             own = null;
         }
-        unconfirmed.forEach((key, write) -> new LockRelease(ops, locks, key, caller).startAfter(write));
+        unconfirmed.forEach((key, write) -> new LockRelease<>(ops, locks, key, caller).startAfter(write));
         unconfirmed.clear();
     }
 

@@ -13,6 +13,7 @@ import io.whorl.core.register.RegisterResult;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.RequestDispatcher;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -25,41 +26,51 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The steps run on the timer lane. They need neither the caller's thread, which may be interrupted, nor the callback
  * executor, on which the caller may be waiting; and their requests are admitted while the node is closing. A failed
- * step is retried in the background for a limited time. If that fails too, the lock becomes free when its lease
- * expires.
+ * step is retried in the background until the lease has expired.
  *
  * <p>A write with an unknown outcome may still be on its way, for example in the queue of a paused member, and then
  * acquires the lock for a caller that has moved on. After such a write, the release therefore keeps checking the register
- * for the same limited time.
+ * for a limited time.
  */
-final class LockRelease {
+final class LockRelease<V> {
     private static final Logger LOG = LoggerFactory.getLogger(LockRelease.class);
     private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final long MAX_RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final long LATE_WRITE_CHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-    private final RegisterOps<String, LockOwnership> ops;
+    /** For this long, a release retries at short intervals, and checks for a late write. */
+    private static final long MAX_URGENT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private static final long SLOW_CHECK_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    private final RegisterOps<String, V> ops;
     private final LocalLocks locks;
     private final RequestDispatcher requests;
     private final Platform platform;
     private final String key;
-    private final LockOwnership owner;
+    private final LeaseOwner<V> owner;
+    private final long urgentUntil;
     private final long retryUntil;
 
     /** Completed when the lock is released, or when further waiting is pointless; never exceptionally. */
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
+    /** Completed when the lock is released, or when no further attempt will be made; never exceptionally. */
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    private volatile Failure lastFailure;
+
     /** True if a write of the owner may yet be applied. Confined to the timer lane. */
     private boolean expectsLateWrite;
 
-    LockRelease(RegisterOps<String, LockOwnership> ops, LocalLocks locks, String key, LockOwnership owner) {
+    LockRelease(RegisterOps<String, V> ops, LocalLocks locks, String key, LeaseOwner<V> owner) {
         this.ops = ops;
         this.locks = locks;
         this.requests = ops.requests();
         this.platform = requests.platform();
         this.key = key;
         this.owner = owner;
-        this.retryUntil = platform.nanoTime() + Math.min(owner.leaseNanos(), MAX_RETRY_NANOS);
+        this.urgentUntil = platform.nanoTime() + Math.min(owner.leaseNanos(), MAX_URGENT_NANOS);
+        this.retryUntil = platform.nanoTime() + owner.leaseNanos();
+        ended.thenRun(() -> settled.complete(null));
         locks.track(settled);
     }
 
@@ -95,15 +106,26 @@ final class LockRelease {
         requests.awaitUninterruptibly(settled, nanos);
     }
 
+    CompletableFuture<Void> ended() {
+        return ended;
+    }
+
+    /** Returns the failure of the last attempt, unless the lock has been released since. */
+    Optional<Failure> lastFailure() {
+        return Optional.ofNullable(lastFailure);
+    }
+
     private void read() {
         RegisterOperation get = ops.readRequest(key);
         send(RequestKind.GET, get, result -> removeIfOwned(get, result));
     }
 
     private void remove(long version) {
-        RegisterOperation remove = ops.changeRequest(RegisterOperationType.REMOVE, key, version, null);
+        V left = owner.valueAfterRelease().orElse(null);
+        RegisterOperationType type = left == null ? RegisterOperationType.REMOVE : RegisterOperationType.REPLACE;
+        RegisterOperation change = ops.changeRequest(type, key, version, left);
         // A renewal in flight may have changed the version.
-        send(RequestKind.DELETE, remove, result -> removeIfOwned(remove, result));
+        send(left == null ? RequestKind.DELETE : RequestKind.PUT, change, result -> removeIfOwned(change, result));
     }
 
     private void removeIfOwned(RegisterOperation request, RegisterResult result) {
@@ -113,16 +135,16 @@ final class LockRelease {
             return;
         }
         ops.toHeld(request, result)
-                .filter(current ->
-                        current.value().equals(owner) || current.value().equals(owner.revoked()))
+                .filter(current -> owner.mustRelease(current.value()))
                 .map(Held::version)
                 .ifPresentOrElse(this::remove, this::onReleased);
     }
 
     private void onReleased() {
-        settled.complete(null);
-        if (expectsLateWrite && !requests.isClosed() && retryUntil - platform.nanoTime() > 0) {
-            requests.onTimer(LATE_WRITE_CHECK_NANOS, this::read);
+        lastFailure = null;
+        ended.complete(null);
+        if (expectsLateWrite && !requests.isClosed() && urgentUntil - platform.nanoTime() > 0) {
+            requests.onTimer(SLOW_CHECK_NANOS, this::read);
         }
     }
 
@@ -152,12 +174,13 @@ final class LockRelease {
             next.accept(result);
         } catch (RuntimeException e) {
             LOG.debug("Lock '{}' could not be released", key, e);
-            settled.complete(null);
+            ended.complete(null);
         }
     }
 
     private void retry(Failure failure) {
         LOG.debug("Lock '{}' could not be released: {}", key, failure.detail());
+        lastFailure = failure;
         boolean retries = switch (failure.kind()) {
             case QUORUM_UNAVAILABLE, NODE_CLOSED -> !requests.isClosed();
             case TIMED_OUT, OVERLOADED, REPLICAS_FAILED -> true;
@@ -165,9 +188,11 @@ final class LockRelease {
         };
         retries &= retryUntil - platform.nanoTime() > 0;
         if (retries) {
-            requests.onTimer(RETRY_DELAY_NANOS, this::read);
+            requests.onTimer(urgentUntil - platform.nanoTime() > 0 ? RETRY_DELAY_NANOS : SLOW_CHECK_NANOS, this::read);
+        } else {
+            ended.complete(null);
         }
-        if (!retries || failure.kind() == FailureType.QUORUM_UNAVAILABLE || failure.kind() == FailureType.NODE_CLOSED) {
+        if (failure.kind() == FailureType.QUORUM_UNAVAILABLE || failure.kind() == FailureType.NODE_CLOSED) {
             settled.complete(null);
         }
     }

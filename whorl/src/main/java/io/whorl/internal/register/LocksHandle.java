@@ -11,6 +11,7 @@ import io.whorl.api.Locks;
 import io.whorl.internal.register.LockOwnership.ForeignValueException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -54,6 +55,17 @@ public final class LocksHandle implements Locks {
     @Override
     public boolean forceRelease(String key) {
         return onLock(key, new LockRevocation(ops, locks, key)::run);
+    }
+
+    /**
+     * Makes one attempt to acquire the lock of a scheduled job. Returns empty if it is held.
+     *
+     * @param atMost the time after which the lock is free even without a release
+     * @param atLeast the time for which the lock stays taken even after a release
+     */
+    public Optional<JobLock> tryAcquireForJob(String key, Duration atMost, Duration atLeast) {
+        JobLock lock = new JobLock(ops, locks, key);
+        return lock.acquire(atMost, atLeast) ? Optional.of(lock) : Optional.empty();
     }
 
     /** Runs a call, and explains its failure if the key belongs to an application's register. */

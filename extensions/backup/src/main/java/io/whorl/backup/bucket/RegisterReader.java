@@ -7,6 +7,7 @@ import io.whorl.api.Held;
 import io.whorl.api.Scan;
 import io.whorl.core.register.RegisterPage.ScannedRegister;
 import io.whorl.internal.raw.RawBucket;
+import io.whorl.internal.register.LockValues;
 import io.whorl.internal.register.RawRegisters;
 import io.whorl.internal.register.RegistersHandle;
 import io.whorl.internal.scan.RawPage;

@@ -6,6 +6,7 @@ import io.whorl.api.Held;
 import io.whorl.api.Operation;
 import io.whorl.api.Registers;
 import io.whorl.internal.raw.RawBucket;
+import io.whorl.internal.register.LockValues;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.InstantSource;

@@ -1,11 +1,11 @@
 package io.whorl.cli.data;
 
-import io.whorl.backup.bucket.LockValues;
 import io.whorl.cli.command.PrintingCommand;
 import io.whorl.cli.data.RawValue.CounterTotal;
 import io.whorl.cli.data.RawValue.RegisterContent;
 import io.whorl.cli.data.RawValue.SiblingValues;
 import io.whorl.internal.raw.RawKey;
+import io.whorl.internal.register.LockValues;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

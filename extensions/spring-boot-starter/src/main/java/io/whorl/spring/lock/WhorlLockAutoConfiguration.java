@@ -5,6 +5,7 @@ import io.whorl.shedlock.WhorlLockProvider;
 import io.whorl.spring.WhorlAutoConfiguration;
 import java.time.Duration;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -21,6 +22,11 @@ import org.springframework.integration.support.locks.LockRegistry;
 @AutoConfiguration(after = WhorlAutoConfiguration.class)
 @ConditionalOnBean(Whorl.class)
 public class WhorlLockAutoConfiguration {
+    @Bean
+    @Lazy(false)
+    SchedulerShutdownOrder whorlSchedulerShutdownOrder(ConfigurableListableBeanFactory beans) {
+        return new SchedulerShutdownOrder(beans);
+    }
 
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({LockProvider.class, WhorlLockProvider.class})

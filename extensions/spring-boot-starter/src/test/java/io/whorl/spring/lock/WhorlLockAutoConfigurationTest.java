@@ -6,16 +6,20 @@ import io.whorl.Whorl;
 import io.whorl.shedlock.WhorlLockProvider;
 import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.config.DestructionAwareBeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.integration.support.locks.DefaultLockRegistry;
 import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 class WhorlLockAutoConfigurationTest {
     private static TestCluster cluster;
@@ -61,5 +65,19 @@ class WhorlLockAutoConfigurationTest {
                 .run(context ->
                         assertThat(context).doesNotHaveBean("whorlLockProvider").doesNotHaveBean("whorlLockRegistry"));
         withoutNode.run(context -> assertThat(context).doesNotHaveBean(LockProvider.class));
+    }
+
+    @Test
+    void destroys_a_scheduler_before_the_node_although_it_was_created_first() {
+        List<String> destroyed = new ArrayList<>();
+        DestructionAwareBeanPostProcessor recorder = (bean, name) -> destroyed.add(name);
+
+        withoutNode
+                .withInitializer(context -> context.getBeanFactory().addBeanPostProcessor(recorder))
+                .withBean("scheduler", ThreadPoolTaskScheduler.class, ThreadPoolTaskScheduler::new)
+                .withBean("node", Whorl.class, () -> cluster.node(0), bean -> bean.setDestroyMethodName(""))
+                .run(context -> assertThat(context).hasNotFailed());
+
+        assertThat(destroyed).containsSubsequence("scheduler", "node");
     }
 }

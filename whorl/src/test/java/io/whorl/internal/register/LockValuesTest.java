@@ -1,4 +1,4 @@
-package io.whorl.backup.bucket;
+package io.whorl.internal.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,13 +1,14 @@
-package io.whorl.shedlock;
+package io.whorl.internal.register;
 
 import io.whorl.api.BucketMismatchException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The value of a lock's register. It is stored as text, so that an operator can read it:
+ * The value of a {@link JobLock}'s register. It is stored as text, so that an operator can read it:
  * {@code locked until 2026-01-01T02:10:00Z by 0b0e…}.
  *
  * @param end when the lock becomes free, by the cluster's time
@@ -15,6 +16,18 @@ import java.util.regex.Pattern;
  */
 record JobLease(Instant end, String owner) {
     private static final Pattern TEXT = Pattern.compile("locked until (\\S+) by (\\S+)");
+
+    private static final Pattern EXACT_TEXT =
+            Pattern.compile("locked until \\S+Z by \\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+    static final int MAX_BYTES = 100;
+
+    /** Returns true if the value of a register is certainly such a lease. */
+    static boolean isIn(byte[] value) {
+        return value.length <= MAX_BYTES
+                && EXACT_TEXT
+                        .matcher(new String(value, StandardCharsets.ISO_8859_1))
+                        .matches();
+    }
 
     /** @throws BucketMismatchException if the register holds something else */
     static JobLease parse(String text, String bucket, String key) {
