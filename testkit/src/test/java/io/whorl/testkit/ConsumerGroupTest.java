@@ -30,7 +30,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests groups of consumers on virtual time. Each consumer is a client on a machine of its own. */
 class ConsumerGroupTest {
@@ -38,15 +43,22 @@ class ConsumerGroupTest {
     private static final int KEYS = 48;
 
     private final Map<String, String> sink = new TreeMap<>();
+    private Duration retirementInterval = Duration.ofHours(1);
     private World world;
     private SimulatedCluster cluster;
     private Bucket<String, String> products;
 
     private void run(World.Task script) {
+        run(8, script);
+    }
+
+    private void run(int partitions, World.Task script) {
         VirtualTime.run(started -> {
             world = started;
             cluster = world.cluster("shop")
-                    .options(config -> config.with(NodeOptions.PARTITIONS, 8))
+                    .options(config -> config.with(NodeOptions.PARTITIONS, partitions)
+                            .with(NodeOptions.RETIREMENT_INTERVAL, retirementInterval)
+                            .with(NodeOptions.RETIREMENT_THRESHOLD, 1))
                     .start();
             products = open(cluster.node(0));
             cluster.awaitReady();
@@ -69,6 +81,7 @@ class ConsumerGroupTest {
         final List<KeyEvent<String, String>> events = new ArrayList<>();
         final CompletableFuture<Void> release = new CompletableFuture<>();
         Predicate<KeyEvent<String, String>> blocksOn = event -> false;
+        Predicate<String> failsOn = key -> false;
         Duration timePerChange = Duration.ZERO;
         boolean isBlocked;
         Subscription subscription;
@@ -86,6 +99,9 @@ class ConsumerGroupTest {
                 isBlocked = true;
                 machine.platform().join(release);
             }
+            if (event instanceof KeyEvent.Changed<String, String> changed && failsOn.test(changed.key())) {
+                throw new IllegalStateException("the test rejects a key");
+            }
             events.add(event);
             if (event instanceof KeyEvent.Changed<String, String> changed) {
                 takeTime();
@@ -101,6 +117,15 @@ class ConsumerGroupTest {
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
+        }
+
+        /** Returns the number of changes that the run has handled. */
+        long runFor(Duration time) throws InterruptedException {
+            start();
+            world.sleep(time);
+            subscription.close();
+            awaitEnd();
+            return events.stream().filter(KeyEvent.Changed.class::isInstance).count();
         }
 
         void awaitEnd() throws InterruptedException {
@@ -334,6 +359,132 @@ class ConsumerGroupTest {
             assertThatIllegalStateException()
                     .isThrownBy(() -> products.changes().after(tokens.get(0)).consume("other", event -> {}))
                     .withMessageContaining("keeps its own positions");
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"15, 1", "0, 7"})
+    void short_runs_take_over_from_a_dead_consumer(int secondsSinceDeath, int runs) {
+        run(() -> {
+            startIndexer().machine.crash(false);
+            putAll("value");
+            world.sleep(Duration.ofSeconds(secondsSinceDeath));
+
+            for (int run = 0; run < runs; run++) {
+                new Indexer().runFor(Duration.ofSeconds(2));
+            }
+
+            assertThat(sink).hasSize(KEYS);
+        });
+    }
+
+    @Test
+    void a_consumer_whose_handler_hangs_has_no_share_until_the_call_ends() {
+        run(() -> {
+            Indexer hung = startIndexer();
+            hung.blocksOn = event -> true;
+            putAll("first");
+            world.await("the handler blocks", () -> hung.isBlocked);
+
+            startIndexer().subscription.awaitCurrent(LIMIT);
+            assertThat(sink).hasSize(KEYS);
+            assertThat(hung.subscription.lag()).isGreaterThan(Duration.ofSeconds(5));
+
+            hung.release.complete(null);
+            world.sleep(Duration.ofSeconds(5));
+            putAll("second");
+            hung.subscription.awaitCurrent(LIMIT);
+            assertThat(sink.values()).containsOnly("second");
+            assertThat(hung.events).hasSizeGreaterThan(KEYS / 4);
+        });
+    }
+
+    @Test
+    void slow_handlers_do_not_unseat_each_other_for_ever() {
+        run(() -> {
+            Indexer first = startIndexer();
+            first.subscription.awaitCurrent(LIMIT);
+            Indexer second = new Indexer();
+            first.timePerChange = Duration.ofSeconds(30);
+            second.timePerChange = first.timePerChange;
+            for (int i = 0; i < 8; i++) {
+                products.put("k" + i, "value");
+            }
+            world.sleep(Duration.ofSeconds(1));
+
+            second.start().subscription.awaitCurrent(Duration.ofMinutes(10));
+
+            assertThat(sink).hasSize(8);
+        });
+    }
+
+    private enum Backlog {
+        FIRST_LISTING,
+        LOGGED_PUTS,
+
+        PRUNED_LOG
+    }
+
+    @Tag("slow")
+    @Tag("background")
+    @ParameterizedTest
+    @EnumSource
+    void orderly_restarts_repeat_nothing_of_a_backlog(Backlog backlog) {
+        run(1, () -> {
+            if (backlog != Backlog.FIRST_LISTING) {
+                putAll("old");
+                new Indexer().runFor(Duration.ofSeconds(2));
+            }
+            putAll("new");
+            if (backlog == Backlog.PRUNED_LOG) {
+                world.sleep(Duration.ofMinutes(3));
+            }
+
+            long handled = 0;
+            for (int run = 0; run < 4; run++) {
+                Indexer slow = new Indexer();
+                slow.timePerChange = Duration.ofMillis(100);
+                handled += slow.runFor(Duration.ofSeconds(2));
+            }
+
+            assertThat(handled).isEqualTo(KEYS);
+            assertThat(sink.values()).hasSize(KEYS).doesNotContain("old");
+        });
+    }
+
+    @Tag("slow")
+    @Tag("background")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void only_the_failing_keys_come_again_after_a_restart(boolean areWritersRetired) {
+        retirementInterval = Duration.ofSeconds(2);
+        run(2, () -> {
+            putAll("value");
+            if (areWritersRetired) {
+                cluster.stop(0);
+                cluster.startAll();
+                world.await(
+                        "the actors are retired",
+                        () -> cluster.registry()
+                                        .newestState()
+                                        .orElseThrow()
+                                        .retirement()
+                                        .retired()
+                                        .latestNumber()
+                                > 0);
+                cluster.settle();
+            }
+
+            List<Long> handled = new ArrayList<>();
+            for (int run = 0; run < 3; run++) {
+                Indexer failing = new Indexer();
+                failing.failsOn = key -> key.endsWith("9");
+                handled.add(failing.runFor(Duration.ofSeconds(6)));
+            }
+            handled.add(new Indexer().runFor(Duration.ofSeconds(6)));
+
+            assertThat(handled).containsExactly(KEYS - 4L, 0L, 0L, 4L);
+            assertThat(sink).hasSize(KEYS);
         });
     }
 }

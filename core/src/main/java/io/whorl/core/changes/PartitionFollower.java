@@ -323,7 +323,8 @@ final class PartitionFollower {
         for (KeyedRecord entry : result.entries()) {
             ReadResult state = ReadResult.of(entry.record().fill(result.seen()), options, result::clusterMillis);
             if (!isListing() || !state.siblings().isEmpty()) {
-                changes.add(new KeyChange(entry.key(), state));
+                DotSet dots = entry.record().withSiblingDots(entry.dots()).intersect(result.seen());
+                changes.add(new KeyChange(entry.key(), state, dots));
             }
         }
         if (!changes.isEmpty()) {

@@ -406,7 +406,7 @@ public final class ChangeFeed implements AutoCloseable {
                         subtotals.get(0).expiry()))
                 .toList();
         return new KeyChange(
-                counter.key(), new ReadResult(aligned, counter.state().history()));
+                counter.key(), new ReadResult(aligned, counter.state().history()), counter.dots());
     }
 
     /** See {@link io.whorl.api.Subscription#ended}. */

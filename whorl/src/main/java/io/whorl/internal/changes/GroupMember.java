@@ -143,7 +143,7 @@ final class GroupMember<K, V> implements Subscription, GroupProtocol.GroupListen
             Optional<GroupState> group =
                     protocol.step(intent, !begun.isEmpty(), nodeStopped ? LAST_STEP_NANOS : STEP_TIMEOUT_NANOS);
             group.ifPresent(state -> endWaits(begun, state));
-            if (group.isEmpty() || !protocol.isSeated()) {
+            if (group.isEmpty() || (intent != Intent.STAY && !protocol.isSeated())) {
                 complete();
                 return protocol.isSettled();
             }

@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  *   <li>When its target changes, a consumer stops its stream, waits for the call in progress, and releases its partitions.
  *   <li>If that call has ended after the partitions were lost, the consumer asks for its key to be delivered again. It claims
  *       nothing before that, so its handler has one call at a time.
+ *   <li>If the call hangs, the consumer gives up its seat until the call has ended, so that the others share its target.
  * </ol>
  *
  * <p>Every decision follows from the state that was read, so a write with an unknown outcome needs no special treatment.
@@ -44,6 +45,7 @@ final class GroupProtocol<K, V> {
     /** Counts from the sending of a heartbeat. Shorter than the silence, because clocks run at different rates. */
     private static final long LEASE_NANOS = 9_000_000_000L;
 
+    private static final long MIN_HANG_NANOS = 10_000_000_000L;
     private static final long RENEWAL_NANOS = 2_000_000_000L;
     private static final long SAVE_NANOS = 1_000_000_000L;
 
@@ -85,6 +87,15 @@ final class GroupProtocol<K, V> {
     private List<FollowPosition> savedPositions = List.of();
     private long heartbeat;
     private long renewedAt;
+
+    /** True while the consumer does without a seat, because the last call of a stopped share does not end. */
+    private boolean isHung;
+
+    /**
+     * After this time such a call counts as hung. Leaving and returning stops the shares of the others, so slow handlers
+     * would unseat each other for ever. The time therefore doubles after each return, until a share ends promptly.
+     */
+    private long hangNanos = MIN_HANG_NANOS;
 
     // The lag that a new stream inherits.
     private volatile long behindSince;
@@ -138,7 +149,7 @@ final class GroupProtocol<K, V> {
                 return Optional.empty();
             }
             GroupState group = raisesBarrier && !isGone ? stored.get().withNextBarrier() : stored.get();
-            GroupPlan plan = plan(group, isGone ? Intent.LEAVE : intent);
+            GroupPlan plan = plan(group, ageNanos(seen), isGone ? Intent.LEAVE : intent);
             long sentAt = platform.nanoTime();
             if (needsWrite(stored.get(), plan, sentAt)) {
                 boolean createsGroup = seen.state().isEmpty();
@@ -149,7 +160,7 @@ final class GroupProtocol<K, V> {
                 }
                 onWritten(plan, next, sentAt, createsGroup);
             } else if (plan.endsShare()) {
-                share = null;
+                endShare();
             }
             return isGone ? Optional.empty() : Optional.of(adopt(plan.state()));
         }
@@ -211,12 +222,22 @@ final class GroupProtocol<K, V> {
 
     // ---- deciding
 
-    private GroupPlan plan(GroupState stored, Intent intent) {
-        Set<Long> silent = silence.observe(stored, platform.nanoTime());
+    /** Leaves out the time that a test has skipped, in which living consumers could send no heartbeat. */
+    private long ageNanos(GroupSnapshot seen) {
+        long skippedMillis =
+                changes.bucket().requests().node().clock().skipped().totalMillis();
+        return Math.max(0, seen.age().toNanos() - TimeUnit.MILLISECONDS.toNanos(skippedMillis));
+    }
+
+    private GroupPlan plan(GroupState stored, long ageNanos, Intent intent) {
+        Set<Long> silent = silence.observe(stored, ageNanos, platform.nanoTime());
         silent.remove(id);
         GroupState group = stored.without(silent);
-        if (intent == Intent.STAY && group.seat(id).isEmpty()) {
-            group = group.with(new GroupSeat(id, 0, PartitionSpan.NONE, 0, 0));
+        isHung |=
+                share != null && share.isStoppedFor(hangNanos) && !share.lease().isDrained();
+        boolean wantsSeat = intent == Intent.STAY && !isHung;
+        if (wantsSeat && group.seat(id).isEmpty()) {
+            group = group.with(new GroupSeat(id, 0, 0, PartitionSpan.NONE, 0, 0));
         }
         // Without a share, the seat may still have a claim whose outcome was unknown.
         GroupPlan plan = share == null
@@ -225,7 +246,7 @@ final class GroupProtocol<K, V> {
         group = plan.state();
         PartitionSpan claimed = PartitionSpan.NONE;
         if (group.seat(id).filter(seat -> seat.owned().size() == 0).isPresent()) {
-            if (intent != Intent.STAY) {
+            if (!wantsSeat) {
                 group = group.without(Set.of(id));
             } else if ((share == null || plan.endsShare()) && group.isUnowned(group.target(id))) {
                 claimed = group.target(id);
@@ -250,7 +271,7 @@ final class GroupProtocol<K, V> {
             share.stop();
         }
         boolean isDrained = share.lease().isDrained();
-        GroupState group = share.isOfEpoch(stored) ? stored.withoutRedeliveries(share.handledRedeliveries()) : stored;
+        GroupState group = share.isOfEpoch(stored) ? share.withCurrentRedeliveries(stored) : stored;
         if (isDrained || (share.isOverdue() && intent != Intent.LEAVE_FOR_GOOD)) {
             share.lease().giveUp();
             group = released(group);
@@ -278,10 +299,10 @@ final class GroupProtocol<K, V> {
         return stored.seat(id).isPresent() && now - renewedAt >= (hasAdvanced ? SAVE_NANOS : RENEWAL_NANOS);
     }
 
-    /** Adds what every write carries: the positions, the heartbeat and the lag. */
+    /** Adds what every write carries: the positions, the heartbeat, the lag, and the silences of the others. */
     private GroupState withProgress(GroupPlan plan) {
-        GroupState group =
-                plan.positions().isEmpty() ? plan.state() : plan.state().withPositions(share.span(), plan.positions());
+        GroupState timed = silence.withSilences(plan.state(), platform.nanoTime());
+        GroupState group = plan.positions().isEmpty() ? timed : timed.withPositions(share.span(), plan.positions());
         long lagMillis = TimeUnit.NANOSECONDS.toMillis(lagNanos());
         return group.seat(id)
                 .map(seat -> group.with(seat.renewed(++heartbeat, lagMillis)))
@@ -294,7 +315,7 @@ final class GroupProtocol<K, V> {
         renewedAt = sentAt;
         savedPositions = plan.positions();
         if (plan.endsShare()) {
-            share = null;
+            endShare();
         } else if (share != null) {
             share.lease().renew(sentAt + LEASE_NANOS);
             if (!plan.positions().isEmpty()) {
@@ -304,6 +325,16 @@ final class GroupProtocol<K, V> {
         if (plan.claimed().size() > 0) {
             startShare(written, plan.claimed(), sentAt + LEASE_NANOS, createdGroup);
         }
+    }
+
+    private void endShare() {
+        if (isHung) {
+            hangNanos *= 2;
+        } else if (!share.isOverdue()) {
+            hangNanos = MIN_HANG_NANOS;
+        }
+        isHung = false;
+        share = null;
     }
 
     private void startShare(GroupState group, PartitionSpan span, long validUntil, boolean isFirst) {
@@ -329,7 +360,7 @@ final class GroupProtocol<K, V> {
 
     private GroupState adopt(GroupState group) {
         known = group;
-        hasTarget = group.seat(id).isPresent() && group.target(id).size() > 0;
+        hasTarget = group.seat(id).isEmpty() || group.target(id).size() > 0;
         behindSince = platform.nanoTime() - lagNanos();
         if (share != null && !share.isStopped()) {
             share.serve(group);
@@ -341,7 +372,7 @@ final class GroupProtocol<K, V> {
 
     /** Returns true if the consumer waits for a call of its handler, or for another consumer to release partitions. */
     boolean isInTransition() {
-        return share == null ? hasTarget : share.isStopped();
+        return share == null ? hasTarget : share.isStopped() && !isHung;
     }
 
     /** Returns true if the calls of the handler have all been accounted for. */

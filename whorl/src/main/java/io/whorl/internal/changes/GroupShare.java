@@ -7,6 +7,7 @@ import io.whorl.core.changes.FollowPosition;
 import io.whorl.core.changes.FollowScope;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.core.version.ByteKey;
 import io.whorl.internal.changes.GroupState.PartitionSpan;
 import io.whorl.internal.changes.GroupState.Redelivery;
 import io.whorl.internal.platform.Platform;
@@ -28,6 +29,11 @@ final class GroupShare<K, V> {
     private static final long DRAIN_NANOS = 5_000_000_000L;
 
     private static final long BARRIER_ATTEMPT_NANOS = 10_000_000_000L;
+
+    /** Every heartbeat carries the redeliveries, so only about 250 failing keys may become one. */
+    private static final int MAX_REDELIVERY_BYTES = 32 << 10;
+
+    private static final int BYTES_PER_REDELIVERY = 100;
 
     private final FollowedBucket<K, V> bucket;
     private final Platform platform;
@@ -128,8 +134,25 @@ final class GroupShare<K, V> {
         return reachedBarrier.get();
     }
 
-    Set<Long> handledRedeliveries() {
-        return handledRedeliveries;
+    /** Removes the redeliveries that were handled, and adds the failing keys that would otherwise hold positions back. */
+    GroupState withCurrentRedeliveries(GroupState stored) {
+        GroupState group = stored.withoutRedeliveries(handledRedeliveries);
+        Set<ByteKey> listed = new HashSet<>();
+        long bytes = 0;
+        for (Redelivery entry : stored.redeliveries()) {
+            listed.add(new ByteKey(entry.key()));
+            bytes += BYTES_PER_REDELIVERY + entry.key().length;
+        }
+        for (byte[] key : stream.takeBlockingKeys()) {
+            if (listed.add(new ByteKey(key))) {
+                bytes += BYTES_PER_REDELIVERY + key.length;
+                if (bytes > MAX_REDELIVERY_BYTES) {
+                    break;
+                }
+                group = group.with(new Redelivery(platform.randomUuid().getMostSignificantBits(), key));
+            }
+        }
+        return group;
     }
 
     /** Returns the positions to save. */
@@ -170,7 +193,11 @@ final class GroupShare<K, V> {
 
     /** Returns true if the partitions should be released although a call is still in progress. */
     boolean isOverdue() {
-        return isStopped() && platform.nanoTime() - stoppedAt.getAsLong() >= DRAIN_NANOS;
+        return isStoppedFor(DRAIN_NANOS);
+    }
+
+    boolean isStoppedFor(long nanos) {
+        return isStopped() && platform.nanoTime() - stoppedAt.getAsLong() >= nanos;
     }
 
     /** Called when the group shows that the consumer does not own the partitions. */

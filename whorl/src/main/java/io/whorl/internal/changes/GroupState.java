@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param barrier increases with each call of {@code awaitCurrent}
  * @param progress the group's keys, and the position of each partition
  * @param seats the consumers, in the order of their arrival. Their ranges do not overlap
- * @param redeliveries the keys that a former owner has handled late
+ * @param redeliveries the keys that a former owner has handled late, and failing keys that a position may cover
  */
 public record GroupState(
         long id, long epoch, long barrier, ChangeToken progress, List<GroupSeat> seats, List<Redelivery> redeliveries) {
@@ -44,20 +44,31 @@ public record GroupState(
      * What a consumer has last written about itself.
      *
      * @param heartbeat increases with each of its writes
+     * @param silentMillis for how long another consumer knew the heartbeat to be unchanged when it wrote the group
      * @param owned the partitions that no other consumer may claim
      * @param reachedBarrier the consumer has handled the changes of its partitions that preceded this barrier
      */
-    public record GroupSeat(long consumer, long heartbeat, PartitionSpan owned, long reachedBarrier, long lagMillis) {
+    public record GroupSeat(
+            long consumer,
+            long heartbeat,
+            long silentMillis,
+            PartitionSpan owned,
+            long reachedBarrier,
+            long lagMillis) {
         GroupSeat owning(PartitionSpan partitions) {
-            return new GroupSeat(consumer, heartbeat, partitions, 0, lagMillis);
+            return new GroupSeat(consumer, heartbeat, silentMillis, partitions, 0, lagMillis);
         }
 
         GroupSeat reaching(long barrier) {
-            return new GroupSeat(consumer, heartbeat, owned, barrier, lagMillis);
+            return new GroupSeat(consumer, heartbeat, silentMillis, owned, barrier, lagMillis);
+        }
+
+        GroupSeat silentFor(long millis) {
+            return new GroupSeat(consumer, heartbeat, millis, owned, reachedBarrier, lagMillis);
         }
 
         GroupSeat renewed(long nextHeartbeat, long currentLagMillis) {
-            return new GroupSeat(consumer, nextHeartbeat, owned, reachedBarrier, currentLagMillis);
+            return new GroupSeat(consumer, nextHeartbeat, 0, owned, reachedBarrier, currentLagMillis);
         }
     }
 
@@ -112,7 +123,7 @@ public record GroupState(
                 .toList());
     }
 
-    private GroupState withSeats(List<GroupSeat> next) {
+    GroupState withSeats(List<GroupSeat> next) {
         return new GroupState(id, epoch, barrier, progress, List.copyOf(next), redeliveries);
     }
 

@@ -16,15 +16,17 @@ import java.util.List;
  * <pre>
  * group      = format 1 | i64 id | varint epoch | varint barrier | bytes token
  *            | varint seats | seat … | varint redeliveries | redelivery … | CRC32C
- * seat       = i64 consumer | varint heartbeat | varint first partition | varint partitions
+ * seat       = i64 consumer | varint pulse | varint first partition | varint partitions
  *            | varint reached barrier | varint lag in milliseconds
+ * pulse      = silence in milliseconds × 2^48 + heartbeat
  * redelivery = i64 id | bytes key
  * </pre>
  *
- * {@link ChangeToken} describes the token.
+ * {@link ChangeToken} describes the token. An older release takes the whole pulse for the heartbeat.
  */
 final class GroupStateCodec {
     private static final byte FORMAT = 1;
+    private static final int HEARTBEAT_BITS = 48;
     private static final int MIN_SEAT_BYTES = Long.BYTES + 5;
     private static final int MIN_REDELIVERY_BYTES = Long.BYTES + 1;
 
@@ -35,7 +37,7 @@ final class GroupStateCodec {
         out.bytes(group.progress().encode());
         out.varint(group.seats().size());
         for (GroupSeat seat : group.seats()) {
-            out.i64(seat.consumer()).varint(seat.heartbeat());
+            out.i64(seat.consumer()).varint(seat.silentMillis() << HEARTBEAT_BITS | seat.heartbeat());
             out.varint(seat.owned().first()).varint(seat.owned().size());
             out.varint(seat.reachedBarrier()).varint(seat.lagMillis());
         }
@@ -54,10 +56,17 @@ final class GroupStateCodec {
         List<GroupSeat> seats = new ArrayList<>();
         for (int remaining = in.count(MIN_SEAT_BYTES, "consumers"); remaining > 0; remaining--) {
             long consumer = in.i64();
-            long heartbeat = in.varint();
+            long pulse = in.varint();
+            long heartbeat = pulse & ((1L << HEARTBEAT_BITS) - 1);
             int first = (int) in.varint(progress.endPartition(), "a partition");
             int end = first + (int) in.varint(progress.endPartition() - first, "a count of partitions");
-            seats.add(new GroupSeat(consumer, heartbeat, new PartitionSpan(first, end), in.varint(), in.varint()));
+            seats.add(new GroupSeat(
+                    consumer,
+                    heartbeat,
+                    pulse >>> HEARTBEAT_BITS,
+                    new PartitionSpan(first, end),
+                    in.varint(),
+                    in.varint()));
         }
         List<Redelivery> redeliveries = new ArrayList<>();
         for (int remaining = in.count(MIN_REDELIVERY_BYTES, "redeliveries"); remaining > 0; remaining--) {

@@ -19,18 +19,22 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.internal.changes.FailedChanges.FailedChange;
 import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +44,8 @@ import org.slf4j.LoggerFactory;
  * that the subscriber has handled. Its state is accessed only on the feed's thread, except for those positions.
  *
  * <p>When the subscriber throws, the feed moves on, so that one key does not hold up the others. The stream keeps the
- * failed state for a retry, until a newer state of the key replaces it. Meanwhile the tokens keep that partition's
- * earlier position. If too many states have failed, the stream blocks the feed until retries succeed, or
+ * failed state for a retry, until a newer state of the key replaces it. Meanwhile the positions leave out the
+ * dots of that key. If too many states have failed, the stream blocks the feed until retries succeed, or
  * until reads show that those states have been replaced.
  */
 public final class KeyEventStream<K, V> implements ChangeListener, Subscription {
@@ -73,6 +77,13 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     /** The partitions for which the subscriber is due a {@code Missed}. One event covers them all. */
     private final BitSet missed = new BitSet();
 
+    /** The partitions that are in their first listing, which needs no {@code Missed}. */
+    private final BitSet listedInitially = new BitSet();
+
+    /** The failed keys that the group has stored for redelivery, so that a position may cover them. */
+    private final Set<ByteKey> storedByGroup = new HashSet<>();
+
+    private final AtomicReference<List<byte[]>> blockingKeys = new AtomicReference<>(List.of());
     private final List<RetryWait> retryWaits = new ArrayList<>();
     private long retryNanos = MIN_RETRY_NANOS;
     private boolean retryScheduled;
@@ -155,6 +166,11 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     /** Returns the position up to which the subscriber has handled each partition. Can be called on any thread. */
     List<FollowPosition> handledPositions() {
         return positions.toList();
+    }
+
+    /** Returns the failed keys that no position could leave out at the last checkpoint, once. Can be called on any thread. */
+    List<byte[]> takeBlockingKeys() {
+        return blockingKeys.getAndSet(List.of());
     }
 
     /** Returns the guard of a group's stream. */
@@ -244,6 +260,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     }
 
     private void endRetryWaits() {
+        storedByGroup.retainAll(failed.keys());
         for (Iterator<RetryWait> waits = retryWaits.iterator(); waits.hasNext(); ) {
             RetryWait wait = waits.next();
             wait.keys.retainAll(failed.keys());
@@ -266,6 +283,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
                 KeyChange unread = new KeyChange(key, new ReadResult(List.of(), DotSet.empty()));
                 failed.add(new FailedChange(bucket.partitionOf(key), unread, false, true));
             }
+            storedByGroup.add(new ByteKey(key));
             retryWaits.add(new RetryWait(new HashSet<>(Set.of(new ByteKey(key))), onHandled));
             updateFailingSince();
             scheduleRetry();
@@ -277,12 +295,17 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     @Override
     public void onChanges(int partition, List<KeyChange> changes) {
         hasChangesSinceCheckpoint = true;
+        if (listedInitially.get(partition)) {
+            positions.onInitialPage(partition);
+        }
         for (KeyChange change : changes) {
             if (!feed.isRunning()) {
                 return;
             }
             failed.remove(change.key());
-            if (!deliver(change)) {
+            if (deliver(change)) {
+                positions.onHandled(partition, change.dots());
+            } else {
                 failed.add(new FailedChange(partition, change, false, false));
                 updateFailingSince();
                 blockWhile(failed::isFull, this::freeCapacity);
@@ -332,6 +355,8 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
                 failed.remove(next.key());
                 if (next.overtaken()) {
                     addMissed(next.partition());
+                } else {
+                    positions.onHandled(next.partition(), next.change().dots());
                 }
             }
         }
@@ -392,6 +417,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     @Override
     public void onListingStart(int partition, ListingCause cause) {
+        listedInitially.set(partition, cause == ListingCause.INITIAL);
         if (cause == ListingCause.ROLLBACK) {
             // The failed states may be lost writes. The listing delivers all keys that still exist.
             failed.removeAllOf(partition);
@@ -404,6 +430,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     @Override
     public void onListingEnd(int partition, ListingCause cause) {
+        listedInitially.clear(partition);
         if (cause != ListingCause.INITIAL) {
             addMissed(partition);
             failed.markOvertaken(partition);
@@ -427,16 +454,12 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     @Override
     public void onPosition(int partition, FollowPosition position) {
-        PlantedBugs bugs = bucket.requests().bugs();
-        if (bugs.has(PlantedBug.UNHANDLED_POSITION_SAVED)) {
-            positions.onDelivered(partition, position);
-            positions.advance(partition, true);
-        }
+
         if (!feed.isRunning()) {
             return; // onChanges may have left out some of the changes
         }
         positions.onDelivered(partition, position);
-        advanceHandled(partition);
+        advanceHandled(partition, failed.hasAnyOf(partition) ? null : DotSet.empty());
         onCheckpointDue();
         // The timer waits behind the results of other partitions, which can take a slow subscriber minutes.
         if (hasChangesSinceCheckpoint && platform.nanoTime() - checkpointDueAt > 0) {
@@ -444,8 +467,14 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         }
     }
 
-    private void advanceHandled(int partition) {
-        positions.advance(partition, !failed.hasAnyOf(partition) && !missed.get(partition));
+    /** @param unhandled see {@link HandledPositions#advance} */
+    private void advanceHandled(int partition, DotSet unhandled) {
+        PlantedBugs bugs = bucket.requests().bugs();
+        if (bugs.has(PlantedBug.UNHANDLED_POSITION_SAVED)) {
+            positions.advance(partition, DotSet.empty());
+            return;
+        }
+        positions.advance(partition, missed.get(partition) ? null : unhandled);
     }
 
     /** Called when the token may have changed, or a {@code Missed} is due. */
@@ -490,8 +519,27 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
     }
 
     private void advanceAllHandled() {
+        Map<Integer, DotSetBuilder> unhandled = new HashMap<>();
+        BitSet blocked = new BitSet();
+        List<byte[]> blocking = new ArrayList<>();
+        for (FailedChange next : failed.oldest(failed.size())) {
+            if (storedByGroup.contains(new ByteKey(next.key()))) {
+                continue;
+            }
+            if (positions.canLeaveOut(next.partition(), next.change().dots())) {
+                unhandled
+                        .computeIfAbsent(next.partition(), partition -> DotSet.builder())
+                        .join(next.change().dots());
+            } else {
+                blocked.set(next.partition());
+                blocking.add(next.key());
+            }
+        }
+        blockingKeys.set(blocking);
         for (int partition = scope.firstPartition(); partition < scope.endPartition(); partition++) {
-            advanceHandled(partition);
+            DotSet dots =
+                    unhandled.containsKey(partition) ? unhandled.get(partition).build() : DotSet.empty();
+            advanceHandled(partition, blocked.get(partition) ? null : dots);
         }
     }
 

@@ -5,8 +5,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 
-/** Finds the consumers of a group whose heartbeats have stopped. It uses only this process's clock. Not thread-safe. */
+/**
+ * Finds the consumers of a group whose heartbeats have stopped. As with a lock, the replicas report for how long the register
+ * has been unchanged. Each write resets that age, so it records the silence up to then. A consumer's death is thus noticed even
+ * if no other one lives for a whole timeout. No two clocks are compared. Not thread-safe.
+ */
 final class SilenceDetector {
     private final long timeoutNanos;
     private Map<Long, SeenHeartbeat> seen = new HashMap<>();
@@ -18,22 +23,36 @@ final class SilenceDetector {
     }
 
     /**
-     * Records a state of the group, and returns the consumers whose heartbeat was first seen a timeout ago.
+     * Records a state of the group, and returns the consumers whose heartbeat has been unchanged for the timeout.
      *
+     * @param ageNanos the least time since the state was written
      * @param now a time after the state was received
      */
-    Set<Long> observe(GroupState group, long now) {
+    Set<Long> observe(GroupState group, long ageNanos, long now) {
         Map<Long, SeenHeartbeat> next = new HashMap<>();
         Set<Long> silent = new HashSet<>();
         for (GroupSeat seat : group.seats()) {
             SeenHeartbeat before = seen.get(seat.consumer());
             boolean isUnchanged = before != null && before.heartbeat() == seat.heartbeat();
-            next.put(seat.consumer(), isUnchanged ? before : new SeenHeartbeat(seat.heartbeat(), now));
-            if (isUnchanged && now - before.since() >= timeoutNanos) {
+            long reported = TimeUnit.MILLISECONDS.toNanos(seat.silentMillis()) + ageNanos;
+            long silentNanos = Math.max(reported, isUnchanged ? now - before.since() : 0);
+            next.put(seat.consumer(), new SeenHeartbeat(seat.heartbeat(), now - silentNanos));
+            if (silentNanos >= timeoutNanos) {
                 silent.add(seat.consumer());
             }
         }
         seen = next;
         return silent;
+    }
+
+    /** Adds the silences to a state that replaces the one that was observed last. */
+    GroupState withSilences(GroupState group, long now) {
+        return group.withSeats(group.seats().stream()
+                .map(seat -> {
+                    SeenHeartbeat last = seen.get(seat.consumer());
+                    long nanos = last == null ? 0 : Math.min(timeoutNanos, now - last.since());
+                    return seat.silentFor(TimeUnit.NANOSECONDS.toMillis(nanos));
+                })
+                .toList());
     }
 }
