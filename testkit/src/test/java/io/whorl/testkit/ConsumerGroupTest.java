@@ -421,6 +421,7 @@ class ConsumerGroupTest {
     private enum Backlog {
         FIRST_LISTING,
         LOGGED_PUTS,
+        LOGGED_DELETES,
 
         PRUNED_LOG
     }
@@ -436,7 +437,9 @@ class ConsumerGroupTest {
                 new Indexer().runFor(Duration.ofSeconds(2));
             }
             putAll("new");
-            if (backlog == Backlog.PRUNED_LOG) {
+            if (backlog == Backlog.LOGGED_DELETES) {
+                sink.keySet().forEach(products::delete);
+            } else if (backlog == Backlog.PRUNED_LOG) {
                 world.sleep(Duration.ofMinutes(3));
             }
 
@@ -448,7 +451,9 @@ class ConsumerGroupTest {
             }
 
             assertThat(handled).isEqualTo(KEYS);
-            assertThat(sink.values()).hasSize(KEYS).doesNotContain("old");
+            assertThat(sink.values())
+                    .hasSize(backlog == Backlog.LOGGED_DELETES ? 0 : KEYS)
+                    .doesNotContain("old");
         });
     }
 

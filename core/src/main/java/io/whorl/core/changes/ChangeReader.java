@@ -110,7 +110,7 @@ final class ChangeReader {
         if (missing.pruned()) {
             return without(FollowStatus.PRUNED);
         }
-        missing.entries().forEach(entry -> add(entry.key(), entry.record()));
+        missing.entries().forEach(entry -> add(entry.key(), entry.record(), dotsToName(entry)));
         if (bugs.has(PlantedBug.DELIVERED_BEFORE_STORED)) {
             addUnstoredWrite();
         }
@@ -231,12 +231,21 @@ final class ChangeReader {
         return null;
     }
 
+    /** A follower needs the dots of deletes and replaced values to save its progress within a result. It sees the others. */
+    private static DotSet dotsToName(KeyedRecord missing) {
+        return missing.dots().minus(missing.record().siblingDots());
+    }
+
     private void add(byte[] key, Record record) {
+        add(key, record, DotSet.empty());
+    }
+
+    private void add(byte[] key, Record record, DotSet dots) {
         if (!hasPrefix(key)) {
             return;
         }
         observe(record);
-        entries.add(new KeyedRecord(key, query.values() ? record : record.withheld(), DotSet.empty()));
+        entries.add(new KeyedRecord(key, query.values() ? record : record.withheld(), dots));
         bytes += key.length;
         for (Sibling sibling : record.siblings()) {
             bytes += query.values() ? sibling.value().length : 0;
