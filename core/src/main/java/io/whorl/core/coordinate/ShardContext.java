@@ -67,6 +67,7 @@ public final class ShardContext implements ReplicaContext {
     private final SiblingThrottle siblingThrottle = new SiblingThrottle();
     private final UpdateFences updateFences = new UpdateFences(this);
     private final CoordinatorRoles roles = new CoordinatorRoles(this);
+    private final SubtotalClaims subtotalClaims = new SubtotalClaims(this);
 
     private ClusterState state;
     private String zone = "";
@@ -121,6 +122,11 @@ public final class ShardContext implements ReplicaContext {
         return roles;
     }
 
+    /** Returns the claims with which adds take over abandoned subtotals. */
+    public SubtotalClaims subtotalClaims() {
+        return subtotalClaims;
+    }
+
     // ---- time
 
     @Override
@@ -160,6 +166,10 @@ public final class ShardContext implements ReplicaContext {
         return node.network.mayHintsBeInFlight();
     }
 
+    boolean haveAllReportedNoHints(long withinNanos) {
+        return node.network.haveAllReportedNoHints(withinNanos);
+    }
+
     @Override
     public boolean isReachable(NodeId peer) {
         return node.network.isReachable(peer);
@@ -194,6 +204,7 @@ public final class ShardContext implements ReplicaContext {
     /** Switches to a newer cluster state. Requests in flight learn of it from {@link RequestTable#onStateChanged}. */
     public void adopt(ClusterState newer) {
         roles.onStateChanged(state, newer);
+        subtotalClaims.onStateChanged(state, newer);
         state = newer;
         zone = newer.zoneOf(node.self);
         slots = new KeySlotsCache(newer, zone, false);

@@ -5,8 +5,8 @@ import io.whorl.core.version.DotSet;
 import java.util.function.UnaryOperator;
 
 /**
- * The messages with which a replica node takes over the coordination of a replica's updates. See
- * docs/internals/order.md, "Handing over the coordination".
+ * The messages with which a replica node takes over the coordination of a replica's updates, or a counter's abandoned
+ * subtotals. See docs/internals/order.md, "Handing over the coordination", and docs/internals/replication.md, "Counters".
  */
 public sealed interface OrderMessage extends ReplicaMessage {
     /**
@@ -46,6 +46,42 @@ public sealed interface OrderMessage extends ReplicaMessage {
         @Override
         public ClaimResponse mapDots(UnaryOperator<DotSet> mapper) {
             return new ClaimResponse(request, replica, granted, wasCoordinator, mapper.apply(seen));
+        }
+
+        @Override
+        public NamedDots namedDots() {
+            return NamedDots.NONE;
+        }
+    }
+
+    /** Asks a replica node which subtotals of a counter the sender's next add may take over. */
+    record SubtotalClaim(long request, ReplicaId replica, long fingerprint, byte[] key)
+            implements OrderMessage, PeerRequest {
+        @Override
+        public Urgency urgency() {
+            return Urgency.CALLER;
+        }
+
+        @Override
+        public SubtotalClaim mapDots(UnaryOperator<DotSet> mapper) {
+            return this;
+        }
+
+        @Override
+        public NamedDots namedDots() {
+            return NamedDots.NONE;
+        }
+    }
+
+    /**
+     * The response to a {@link SubtotalClaim}.
+     *
+     * @param subtotals the dots of subtotals that the sender has, and that it will not take over without a new claim
+     */
+    record SubtotalGrant(long request, ReplicaId replica, DotSet subtotals) implements OrderMessage, PeerResponse {
+        @Override
+        public SubtotalGrant mapDots(UnaryOperator<DotSet> mapper) {
+            return new SubtotalGrant(request, replica, mapper.apply(subtotals));
         }
 
         @Override

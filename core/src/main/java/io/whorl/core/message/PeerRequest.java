@@ -12,6 +12,7 @@ public sealed interface PeerRequest extends Message
         permits ReplicaRequest,
                 CrossZoneMessage.CrossZoneReplicate,
                 OrderMessage.Claim,
+                OrderMessage.SubtotalClaim,
                 RepairMessage.Push,
                 StoreHint,
                 HintMessage.HandoffRequest,

@@ -10,6 +10,7 @@ public sealed interface PeerResponse extends Message
         permits ReplicaResponse,
                 CrossZoneMessage.DirectAcknowledge,
                 OrderMessage.ClaimResponse,
+                OrderMessage.SubtotalGrant,
                 HintMessage.HandoffResponse,
                 RepairMessage.SummaryResponse,
                 RepairMessage.PushResponse,

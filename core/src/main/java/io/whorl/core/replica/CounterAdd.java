@@ -28,7 +28,8 @@ public record CounterAdd(DotSet replaced, byte[] value, long timestamp, long exp
      * subtotals into one, and removes all subtotals that have expired.
      *
      * @param current the coordinator's filled record, joined with those of the quorum
-     * @param ownSubtotals the coordinator's stored subtotals, including those that the quorum has deleted
+     * @param ownSubtotals the stored subtotals that the coordinator owns or was granted, including
+     *     those that the quorum has deleted
      * @param origin the coordinator's origin
      * @param timestamp the lowest timestamp that the write may have
      * @param now the time at which the read began, in wall milliseconds

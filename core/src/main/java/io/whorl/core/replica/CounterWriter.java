@@ -6,6 +6,7 @@ import io.whorl.core.message.Mutation.AddMutation;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.CounterRestart;
 import io.whorl.core.version.Dot;
@@ -22,8 +23,8 @@ import java.util.List;
  * <p>The replica continues the subtotal that is stored under its {@linkplain io.whorl.core.store.ReplicaStore#origin
  * origin}. It stores every subtotal before sending it, so nothing is counted twice after a crash. If the replica may
  * have lost a sum, after a power loss or because data was unreadable, its origin is removed too: the old subtotal
- * remains as the other replicas have it, and a new one starts at 0. A record therefore grows with such losses, but not
- * with restarts.
+ * remains as the other replicas have it, and a new one starts at 0. A later add takes over the abandoned subtotal,
+ * once all replicas have granted it.
  *
  * <p>Only an add that was confirmed by a quorum read continues the earlier subtotal, because a delete may have removed
  * that subtotal on other replicas. Any other add starts a new subtotal, and the next confirmed add merges them again.
@@ -46,12 +47,12 @@ final class CounterWriter {
     }
 
     /** Applies an add and stores the resulting record. */
-    LocalWriteResult add(byte[] key, AddMutation write, long timestamp, QuorumRecord read) {
+    LocalWriteResult add(byte[] key, AddMutation write, long timestamp, QuorumRecord read, DotSet granted) {
         Record stored = store.records().get(key);
         Record filled = stored.fill(store.seen());
         WriteBatch batch = new WriteBatch();
         long origin = CounterRestart.untagged(store.origin(dots.origin(), batch));
-        CounterAdd counterAdd = planAdd(filled, ownSubtotals(stored, origin), origin, write, timestamp, read);
+        CounterAdd counterAdd = planAdd(filled, ownSubtotals(stored, origin), granted, origin, write, timestamp, read);
         DotSet replaced = counterAdd.replaced();
         if (bugs.has(PlantedBug.ADD_REPLACES_ALL)) {
             replaced = filled.history();
@@ -70,6 +71,7 @@ final class CounterWriter {
     private CounterAdd planAdd(
             Record filled,
             List<Sibling> ownSubtotals,
+            DotSet granted,
             long origin,
             AddMutation write,
             long timestamp,
@@ -80,10 +82,26 @@ final class CounterWriter {
             confirmed = true;
         }
         if (confirmed) {
-            return CounterAdd.confirmed(current, ownSubtotals, origin, write, timestamp, read.readAt());
+            List<Sibling> merged = granted.isEmpty()
+                    ? ownSubtotals
+                    : filled.siblings().stream()
+                            .filter(sibling -> ownSubtotals.contains(sibling) || granted.contains(sibling.dot()))
+                            .toList();
+            return CounterAdd.confirmed(current, merged, origin, write, timestamp, read.readAt());
         }
         Sibling continued = ownSubtotals.size() < MAX_SUBTOTALS ? null : ownSubtotals.get(0);
         return CounterAdd.unconfirmed(current, continued, origin, write, timestamp, read.readAt());
+    }
+
+    /** See {@link Replica#foreignSubtotals}. A fallback node may continue its subtotal until its actor is retired. */
+    List<Sibling> foreignSubtotals(byte[] key) {
+        Record stored = store.records().get(key);
+        long origin = store.storedOrigin();
+        List<Sibling> foreign = new ArrayList<>(stored.siblings());
+        foreign.removeAll(ownSubtotals(stored, CounterRestart.untagged(origin == 0 ? dots.origin() : origin)));
+        foreign.removeIf(sibling -> sibling.dot().actor().role() == ActorRole.FALLBACK
+                && !store.seen().covers(sibling.dot().actor()));
+        return foreign;
     }
 
     private static boolean isAllCounted(Record counter, long now) {

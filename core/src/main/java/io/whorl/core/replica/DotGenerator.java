@@ -25,6 +25,9 @@ final class DotGenerator {
     private Actor actor;
     private long counter;
 
+    /** When {@link #nanosInGeneration} was first called in this generation; null before. */
+    private Long noticedAt;
+
     DotGenerator(ReplicaId replica, Actor actor) {
         this.replica = replica;
         this.actor = actor;
@@ -84,6 +87,18 @@ final class DotGenerator {
         earlierGenerations.put(actor, counter);
         actor = new Actor(actor.incarnation(), actor.generation() + 1, actor.role());
         counter = 0;
+        noticedAt = null;
+    }
+
+    /** Returns a lower bound of the time since {@link #nextGeneration}, or {@link Long#MAX_VALUE} if it was never called. */
+    long nanosInGeneration(long now) {
+        if (earlierGenerations == null) {
+            return Long.MAX_VALUE;
+        }
+        if (noticedAt == null) {
+            noticedAt = now;
+        }
+        return now - noticedAt;
     }
 
     /**

@@ -361,9 +361,20 @@ public final class Replica implements SyncScheduler.Participant {
      * Coordinates an add to a counter.
      *
      * @param read the result of the preceding quorum read
+     * @param granted the abandoned subtotals that the add may take over
      */
-    public LocalWriteResult add(byte[] key, AddMutation write, long timestamp, QuorumRecord read) {
-        return steps.stageRequest(() -> counterWriter.add(key, write, timestamp, read));
+    public LocalWriteResult add(byte[] key, AddMutation write, long timestamp, QuorumRecord read, DotSet granted) {
+        return steps.stageRequest(() -> counterWriter.add(key, write, timestamp, read, granted));
+    }
+
+    /** Returns the subtotals of a counter that neither this replica nor a fallback node can continue, as of the staged steps. */
+    public List<Sibling> foreignSubtotals(byte[] key) {
+        return steps.peek(() -> counterWriter.foreignSubtotals(key));
+    }
+
+    /** Returns a lower bound of the time since the replica was last rebuilt, or {@link Long#MAX_VALUE} if it never was. */
+    public long nanosSinceRebuild(long now) {
+        return dots.nanosInGeneration(now);
     }
 
     /** Returns a key's filled record, including the changes of staged steps. */

@@ -93,6 +93,12 @@ final class StepRunner implements GroupCommit.StagedState {
         return stage(step);
     }
 
+    /** Runs a request's step that only reads, and that may see the staged changes. */
+    <T> T peek(Supplier<T> step) {
+        requireServing();
+        return callOrQuarantine(step);
+    }
+
     @Override
     public void committing() {
         store.suspendLockFreeReads();

@@ -106,6 +106,12 @@ public final class Outbox implements PeerNetwork {
     }
 
     @Override
+    public boolean haveAllReportedNoHints(long withinNanos) {
+        return liveness.hintReports()
+                .haveAllReportedNone(withinNanos, context.ports().cluster().nanoTime());
+    }
+
+    @Override
     public boolean isSuspected(NodeId peer) {
         return liveness.isSuspect(peer);
     }

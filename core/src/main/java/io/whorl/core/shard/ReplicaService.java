@@ -1,5 +1,6 @@
 package io.whorl.core.shard;
 
+import io.whorl.core.message.OrderMessage.SubtotalClaim;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
@@ -80,7 +81,8 @@ public final class ReplicaService {
             access.rejectStale(delivery, request);
         } else if (request instanceof Claim claim) {
             shard.roles().serve(delivery, claim);
-        } else if (request instanceof ReplicaMessage.Pull pull) {
+        } else if (request instanceof SubtotalClaim claim) {
+access.withReplica(delivery, claim, ReplicaHealth.HEALTHY, replica -> shard.subtotalClaims().serve(delivery, claim, replica)); } else if (request instanceof ReplicaMessage.Pull pull) {
             access.withReplica(
                     delivery, pull, ReplicaHealth.SALVAGED, replica -> antiEntropy.serve(delivery, replica, pull));
         } else if (request instanceof ReplicaMessage.Stream stream) {

@@ -266,12 +266,18 @@ public final class ReplicaStore {
      * @param batch the batch that stores a new origin
      */
     public long origin(long newOrigin, WriteBatch batch) {
+        if (storedOrigin() == 0) {
+            batch.put(Space.META, ReplicaKeys.origin(id), StoredValueCodec.sealOrigin(newOrigin));
+            origin = newOrigin;
+        }
+        return origin;
+    }
+
+    /** Returns the origin of this replica's counter subtotals, or 0 if it has none. */
+    public long storedOrigin() {
         if (origin == 0) {
             byte[] stored = storage.get(Space.META, ReplicaKeys.origin(id));
-            if (stored == null) {
-                batch.put(Space.META, ReplicaKeys.origin(id), StoredValueCodec.sealOrigin(newOrigin));
-            }
-            origin = stored == null ? newOrigin : StoredValueCodec.openOrigin(stored);
+            origin = stored == null ? 0 : StoredValueCodec.openOrigin(stored);
         }
         return origin;
     }

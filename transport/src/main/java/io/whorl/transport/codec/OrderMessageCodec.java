@@ -2,11 +2,13 @@ package io.whorl.transport.codec;
 
 import io.whorl.core.message.OrderMessage.Claim;
 import io.whorl.core.message.OrderMessage.ClaimResponse;
+import io.whorl.core.message.OrderMessage.SubtotalClaim;
+import io.whorl.core.message.OrderMessage.SubtotalGrant;
 import io.whorl.transport.wire.Wire;
 import io.whorl.transport.wire.Wire.Envelope.MessageCase;
 import java.util.List;
 
-/** Encodes and decodes the messages that hand over the coordination of updates. Used through {@link MessageCodec}. */
+/** Encodes and decodes the claims of updates and of subtotals. Used through {@link MessageCodec}. */
 final class OrderMessageCodec {
     static final List<MessageKind> KINDS = List.of(
             MessageKind.of(
@@ -15,7 +17,17 @@ final class OrderMessageCodec {
                     ClaimResponse.class,
                     MessageCase.CLAIM_RESPONSE,
                     (m, out) -> out.setClaimResponse(encode(m)),
-                    in -> decode(in.getClaimResponse())));
+                    in -> decode(in.getClaimResponse())),
+            MessageKind.of(
+                    SubtotalClaim.class,
+                    MessageCase.SUBTOTAL_CLAIM,
+                    (m, out) -> out.setSubtotalClaim(encode(m)),
+                    in -> decode(in.getSubtotalClaim())),
+            MessageKind.of(
+                    SubtotalGrant.class,
+                    MessageCase.SUBTOTAL_GRANT,
+                    (m, out) -> out.setSubtotalGrant(encode(m)),
+                    in -> decode(in.getSubtotalGrant())));
 
     private OrderMessageCodec() {}
 
@@ -53,5 +65,33 @@ final class OrderMessageCodec {
                 m.getGranted(),
                 m.getWasCoordinator(),
                 FieldCodec.dots(m.getSeen()));
+    }
+
+    private static Wire.SubtotalClaim.Builder encode(SubtotalClaim m) {
+        return Wire.SubtotalClaim.newBuilder()
+                .setRequest(m.request())
+                .setReplica(FieldCodec.replica(m.replica()))
+                .setFingerprint(m.fingerprint())
+                .setKey(FieldCodec.bytes(m.key()));
+    }
+
+    private static Wire.SubtotalGrant.Builder encode(SubtotalGrant m) {
+        return Wire.SubtotalGrant.newBuilder()
+                .setRequest(m.request())
+                .setReplica(FieldCodec.replica(m.replica()))
+                .setSubtotals(FieldCodec.dots(m.subtotals()));
+    }
+
+    private static SubtotalClaim decode(Wire.SubtotalClaim m) {
+        return new SubtotalClaim(
+                m.getRequest(),
+                FieldCodec.replica(m.hasReplica(), m.getReplica()),
+                m.getFingerprint(),
+                m.getKey().toByteArray());
+    }
+
+    private static SubtotalGrant decode(Wire.SubtotalGrant m) {
+        return new SubtotalGrant(
+                m.getRequest(), FieldCodec.replica(m.hasReplica(), m.getReplica()), FieldCodec.dots(m.getSubtotals()));
     }
 }

@@ -230,12 +230,15 @@ public final class PriorRead implements Callback<Record> {
         return new QuorumRecord(null, readAt, isClockKnown);
     }
 
-    /** The callback stores the write at once, so an add waits here for the second step of a concurrent delete. */
+    /** The callback stores the write at once, so an add waits here for its claim, and for the end of a concurrent delete. */
     private void proceed(QuorumRecord read) {
         Record found = read.isConfirmed() ? read.record() : Record.empty();
-        BooleanSupplier isFenced = () -> write.adds() && shard.updateFences().blocksAdd(params, write, found);
+        BooleanSupplier isClaiming =
+                write.adds() && read.isConfirmed() ? shard.subtotalClaims().claimIfNeeded(params, found) : () -> false;
+        BooleanSupplier mustWait = () -> isClaiming.getAsBoolean()
+                || (write.adds() && shard.updateFences().blocksAdd(params, write, found));
         RetirementState retirements = shard.state().retirement();
-        WritePause.begin(shard, params, isFenced, Outcome.NOT_APPLIED, callback, () -> {
+        WritePause.begin(shard, params, mustWait, Outcome.NOT_APPLIED, callback, () -> {
             if (retirements.equals(shard.state().retirement())) {
                 callback.onSuccess(shard.roles().isResigning() && mayMissDelete() ? unconfirmed() : read);
             } else {

@@ -165,7 +165,9 @@ public final class ReplicaPut extends WriteStep {
 
     private void add(AddMutation add) {
         Record before = withRead(replica.current(params.key()));
-        LocalWriteResult stored = replica.add(params.key(), add.isOrderedAdd() ? order(add) : add, minTimestamp, read);
+        DotSet granted = shard.subtotalClaims().take(params);
+        LocalWriteResult stored =
+                replica.add(params.key(), add.isOrderedAdd() ? order(add) : add, minTimestamp, read, granted);
         written = Optional.of(stored);
         shard.updateFences().onAdded(params, before, stored, valueOf(stored));
     }

@@ -13,8 +13,8 @@ import io.whorl.core.message.Failure.FailureType;
 import java.util.function.BooleanSupplier;
 
 /**
- * Holds up a write until a concurrent put or delete has taken its second step. That step may never come, so the write
- * continues in any case after {@link UpdateFences#MAX_FENCE_NANOS}, or after half of its remaining time.
+ * Holds up a write until a concurrent put or delete has taken its second step, or a claim is granted. That may never happen,
+ * so the write continues in any case after {@link UpdateFences#MAX_FENCE_NANOS}, or after half of its remaining time.
  */
 final class WritePause implements WaitingRequest {
     private final ShardContext shard;
