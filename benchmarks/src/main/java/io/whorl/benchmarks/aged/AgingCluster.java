@@ -66,6 +66,9 @@ final class AgingCluster {
             for (; visited < (long) visitors * restart / restarts; visited++) {
                 addAndRemoveNode();
             }
+            if (restart % Math.max(1, restarts / 10) == 0) {
+                System.out.println("aged by " + restart + " restarts and " + visited + " visitors");
+            }
         }
     }
 

@@ -35,6 +35,7 @@ public final class ClusterHost implements ClusterLink {
     private final DrainProtocol drainProtocol;
     private final ReadinessTracker readiness;
     private final MoveProposer moves;
+    private final FormerPeers formerPeers;
 
     /** Needs the node's identity, and is therefore null until {@link #open}. */
     private MembershipHost membership;
@@ -59,6 +60,7 @@ public final class ClusterHost implements ClusterLink {
         this.readiness = new ReadinessTracker(context, outbox);
         this.moves = new MoveProposer(
                 context, this, hintBudget, new GuardedLane(context.ports().cluster(), context::runGuarded));
+        this.formerPeers = new FormerPeers(context, connections, this::forget);
         context.lifecycle().register(this::stop);
     }
 
@@ -102,11 +104,21 @@ public final class ClusterHost implements ClusterLink {
         // Callers see the state last, so that a request based on it reaches its lane after the state does.
         context.setState(newer);
         moves.onStateChanged();
+        formerPeers.onStateChanged(newer);
+        dataReports.forgetDropped(newer);
         if (previous == null) {
             readiness.start();
         } else {
             ClusterStateDiff.between(context.id(), previous, newer).forEach(context::emit);
         }
+    }
+
+    private void forget(NodeId node) {
+        connections.forget(node);
+        membership.identityGuard().forget(node);
+        dataReports.forget(node);
+        hintBudget.forget(node);
+        shards.all().forEach(shard -> shard.afterCommit(() -> shard.forget(node)));
     }
 
     /** Handles the end of this node's membership. The host closes a node that has left; a removed one stops at once. */

@@ -312,4 +312,16 @@ public final class DataReportExchange {
             }
         });
     }
+
+    /** Drops what is known about a node that is neither a member nor connected. */
+    void forget(NodeId node) {
+        responses.remove(node);
+        persistentMembers.remove(node);
+        notifiedIncarnations.remove(node);
+        losses.keyCounts().forget(node);
+    }
+
+    void forgetDropped(ClusterState state) {
+        losses.keyCounts().forgetDropped(state);
+    }
 }

@@ -79,6 +79,7 @@ public final class FailureDetectorHost {
         detector.setMembers(now(), members);
         detector.setZones(state::zoneOf);
         hintReports.setMembers(members);
+        lastProbeRequests.keySet().retainAll(members);
         members.remove(context.id());
         context.clock().setMembers(members);
         measureDistances(state, members);

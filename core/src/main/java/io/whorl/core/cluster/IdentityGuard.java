@@ -227,4 +227,10 @@ public final class IdentityGuard {
     private long now() {
         return context.ports().cluster().nanoTime();
     }
+
+    /** Drops what is known about a node that is neither a member nor connected. */
+    void forget(NodeId node) {
+        handshakes.remove(node);
+        processes.remove(node);
+    }
 }

@@ -1,6 +1,7 @@
 package io.whorl.core.cluster;
 
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.state.ClusterState;
 import java.util.Collection;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -95,5 +96,18 @@ final class KeyCountEstimator {
 
     private static long rounded(double keys) {
         return keys > 0 ? Math.max(1, Math.round(keys)) : 0;
+    }
+
+    void forget(NodeId member) {
+        members.remove(member);
+    }
+
+    /** Forgets the buckets that the state shows as dropped. */
+    void forgetDropped(ClusterState state) {
+        for (Map<Long, KeyCount> counts : members.values()) {
+            counts.keySet()
+                    .removeIf(bucket ->
+                            bucket <= state.epoch() && state.bucket(bucket).isEmpty());
+        }
     }
 }

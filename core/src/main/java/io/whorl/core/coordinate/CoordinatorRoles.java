@@ -180,6 +180,11 @@ public final class CoordinatorRoles {
         });
     }
 
+    /** Drops what is known about a node that is neither a member nor connected. */
+    public void forget(NodeId peer) {
+        arrivals.remove(peer);
+    }
+
     /** @param older null if the lane has had no state */
     void onStateChanged(ClusterState older, ClusterState newer) {
         if (older == null || shard.now() - adoptedAt >= TRANSITION_NANOS) {
@@ -190,9 +195,7 @@ public final class CoordinatorRoles {
             if (older.level() < ClusterLevel.LOCAL_WRITES && newer.level() >= ClusterLevel.LOCAL_WRITES) {
                 reorderedEpoch = newer.epoch();
             }
-            arrivals.keySet()
-                    .removeIf(node ->
-                            older.member(node).isPresent() && newer.member(node).isEmpty());
+
             roles.keySet()
                     .removeIf(scope -> newer.bucket(scope.replica().bucket()).isEmpty());
         }

@@ -44,6 +44,11 @@ public final class ForwardWindow {
         return window.record(number);
     }
 
+    /** Forgets the requests of an incarnation whose messages do not reach this lane any more. */
+    public void forget(long senderIncarnation) {
+        senders.remove(senderIncarnation);
+    }
+
     private static final class SenderWindow {
         private final BitSet received = new BitSet(WIDTH);
         private long lowest;

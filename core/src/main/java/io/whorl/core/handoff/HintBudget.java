@@ -182,6 +182,12 @@ public final class HintBudget {
         return targets;
     }
 
+    /** Forgets a former member, unless hints for it remain. */
+    public void forget(NodeId target) {
+        usages.computeIfPresent(
+                target, (same, usage) -> usage.count.get() > 0 || usage.unreadable.get() > 0 ? usage : null);
+    }
+
     private TargetUsage usage(NodeId target) {
         return usages.computeIfAbsent(target, any -> new TargetUsage());
     }

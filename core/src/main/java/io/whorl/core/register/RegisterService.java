@@ -149,6 +149,11 @@ public final class RegisterService {
         }
     }
 
+    /** Forgets the requests of an incarnation whose messages do not reach this lane any more. */
+    public void forgetSender(long incarnation) {
+        receivedRequests.forget(incarnation);
+    }
+
     private void passToPartition(NodeId from, long incarnation, RegisterWriterRequest request, long deadlineNanos) {
         RegisterPartition partition = partitions.get(request.replica());
         if (partition != null) {

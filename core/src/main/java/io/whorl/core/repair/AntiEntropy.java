@@ -201,6 +201,14 @@ public final class AntiEntropy {
                 .anyMatch(byPeer -> byPeer.getValue().isCatchingUp() && shard.isReachable(byPeer.getKey()));
     }
 
+    /** Forgets a former member, unless a full disk has kept a replica from adopting its new peers. */
+    public void forget(NodeId peer) {
+        lastMessageAt.remove(peer);
+        if (exchanges.values().stream().noneMatch(byPeer -> byPeer.containsKey(peer))) {
+            peerRepairs.remove(peer);
+        }
+    }
+
     private PeerRepair peerRepair(NodeId peer) {
         return peerRepairs.computeIfAbsent(
                 peer,

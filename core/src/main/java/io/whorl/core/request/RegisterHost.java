@@ -358,4 +358,9 @@ public final class RegisterHost implements RegisterContext {
     public PlantedBugs bugs() {
         return shard.bugs();
     }
+
+    /** Forgets the requests of an incarnation whose messages do not reach this lane any more. */
+    public void forgetSender(long incarnation) {
+        registers.forgetSender(incarnation);
+    }
 }

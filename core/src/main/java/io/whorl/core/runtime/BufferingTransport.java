@@ -143,6 +143,7 @@ final class BufferingTransport implements Transport {
 
     @Override
     public void removePeer(NodeId node) {
+        buffers.remove(node);
         transport.removePeer(node);
     }
 

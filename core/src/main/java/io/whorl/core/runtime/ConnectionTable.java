@@ -76,7 +76,8 @@ public final class ConnectionTable {
 
     /** Returns true if the node has connected since the given instant, is still connected, and is not avoided. */
     public boolean hasConnectionSince(NodeId node, long instant) {
-        return availableIncarnation(node) != null && connectedAt.get(node) - instant >= 0;
+        Long at = connectedAt.get(node);
+        return at != null && availableIncarnation(node) != null && at - instant >= 0;
     }
 
     public void onDisconnected(NodeId node, long incarnation) {
@@ -156,5 +157,15 @@ public final class ConnectionTable {
     public boolean supportsGoodbye(NodeId node) {
         Hello handshake = handshakes.get(node);
         return handshake != null && handshake.supportsGoodbye();
+    }
+
+    /** Returns the nodes whose handshakes were accepted, whether or not they are connected. */
+    public List<NodeId> acceptedNodes() {
+        return List.copyOf(handshakes.keySet());
+    }
+
+    /** Drops what is known about a node that is neither a member nor connected. */
+    public void forget(NodeId node) {
+        List.of(handshakes, draining, lastMessageAt, clocks, connectedAt).forEach(byNode -> byNode.remove(node));
     }
 }

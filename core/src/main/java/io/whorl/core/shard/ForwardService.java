@@ -268,4 +268,8 @@ final class ForwardService {
             }
         }
     }
+
+    void forgetSender(long incarnation) {
+        forwards.forget(incarnation);
+    }
 }

@@ -383,6 +383,7 @@ final class ReplicaRoster {
         for (long bucket : dropped) {
             replicas.ofBucket(bucket).forEach(this::erase);
         }
+        generations.keySet().removeIf(id -> newer.bucket(id.bucket()).isEmpty());
     }
 
     /**

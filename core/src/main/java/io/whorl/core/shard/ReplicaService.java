@@ -1,6 +1,5 @@
 package io.whorl.core.shard;
 
-import io.whorl.core.message.OrderMessage.SubtotalClaim;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
@@ -14,6 +13,7 @@ import io.whorl.core.message.CrossZoneMessage.CrossZoneReplicate;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.IndexMessage;
 import io.whorl.core.message.OrderMessage.Claim;
+import io.whorl.core.message.OrderMessage.SubtotalClaim;
 import io.whorl.core.message.PeerRequest;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
@@ -82,7 +82,12 @@ public final class ReplicaService {
         } else if (request instanceof Claim claim) {
             shard.roles().serve(delivery, claim);
         } else if (request instanceof SubtotalClaim claim) {
-access.withReplica(delivery, claim, ReplicaHealth.HEALTHY, replica -> shard.subtotalClaims().serve(delivery, claim, replica)); } else if (request instanceof ReplicaMessage.Pull pull) {
+            access.withReplica(
+                    delivery,
+                    claim,
+                    ReplicaHealth.HEALTHY,
+                    replica -> shard.subtotalClaims().serve(delivery, claim, replica));
+        } else if (request instanceof ReplicaMessage.Pull pull) {
             access.withReplica(
                     delivery, pull, ReplicaHealth.SALVAGED, replica -> antiEntropy.serve(delivery, replica, pull));
         } else if (request instanceof ReplicaMessage.Stream stream) {
@@ -335,5 +340,10 @@ access.withReplica(delivery, claim, ReplicaHealth.HEALTHY, replica -> shard.subt
      */
     boolean claimForward(Delivery forward) {
         return forwards.claim(forward);
+    }
+
+    /** Forgets the requests of an incarnation whose messages do not reach this lane any more. */
+    void forgetSender(long incarnation) {
+        forwards.forgetSender(incarnation);
     }
 }

@@ -466,6 +466,9 @@ public final class Shard {
             requests.onDisconnected(peer);
             followers.onDisconnected(peer);
         }
+        if (before != null && before != incarnation) {
+            forgetSender(before);
+        }
         context.roles().onArrived(peer);
         antiEntropy.onConnected(peer, incarnation);
         handover.onTargetReturned(peer);
@@ -488,6 +491,22 @@ public final class Shard {
             antiEntropy.onDisconnected(peer);
             followers.onDisconnected(peer);
         }
+    }
+
+    /** Drops what is known about a node that is neither a member nor connected. */
+    public void forget(NodeId peer) {
+        Long incarnation = peerIncarnations.remove(peer);
+        if (incarnation != null) {
+            forgetSender(incarnation);
+        }
+        disconnectedPeers.remove(peer);
+        context.roles().forget(peer);
+        antiEntropy.forget(peer);
+    }
+
+    private void forgetSender(long incarnation) {
+        service.forgetSender(incarnation);
+        registers.forgetSender(incarnation);
     }
 
     private void onPeerActivity(NodeId peer) {

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -130,19 +131,14 @@ public final class RetiredIncarnations {
      * </pre>
      */
     public void write(ByteWriter out) {
-        TreeSet<Long> retirements = new TreeSet<>();
-        for (long number : numbers) {
-            retirements.add(number);
+        TreeMap<Long, List<Long>> retirements = new TreeMap<>();
+        for (int i = 0; i < incarnations.length; i++) {
+            retirements.computeIfAbsent(numbers[i], first -> new ArrayList<>()).add(incarnations[i]);
         }
         out.varint(retirements.size());
         long last = 0;
-        for (long number : retirements) {
-            List<Long> retired = new ArrayList<>();
-            for (int i = 0; i < incarnations.length; i++) {
-                if (numbers[i] == number) {
-                    retired.add(incarnations[i]);
-                }
-            }
+        for (long number : retirements.keySet()) {
+            List<Long> retired = retirements.get(number);
             out.varint(number - last - 1).varint(retired.size() - 1);
             retired.forEach(out::i64);
             last = number;
@@ -156,10 +152,10 @@ public final class RetiredIncarnations {
      */
     public static RetiredIncarnations read(ByteReader in) {
         int retirements = in.count(MIN_RETIREMENT_BYTES, "retirements");
-        RetiredIncarnations table = NONE;
+        TreeMap<Long, Long> table = new TreeMap<>(Long::compareUnsigned);
+        long number = 0;
         for (int i = 0; i < retirements; i++) {
-            long number =
-                    table.latestNumber + 1 + in.varint(Long.MAX_VALUE - 1 - table.latestNumber, "a retirement number");
+            number += 1 + in.varint(Long.MAX_VALUE - 1 - number, "a retirement number");
             int startOffset = in.offset();
             long more = in.varint(Integer.MAX_VALUE, "a count of further incarnations");
             if (more + 1 > in.remaining() / Long.BYTES) {
@@ -169,23 +165,28 @@ public final class RetiredIncarnations {
                         startOffset,
                         "at most what the remaining bytes can hold");
             }
-            List<Long> retired = new ArrayList<>();
+            long previous = 0;
             for (long k = 0; k <= more; k++) {
                 int offset = in.offset();
                 long incarnation = in.i64();
-                boolean ascends = k == 0 || Long.compareUnsigned(retired.get((int) k - 1), incarnation) < 0;
-                if (!ascends || table.indexOf(incarnation) >= 0) {
+                boolean ascends = k == 0 || Long.compareUnsigned(previous, incarnation) < 0;
+                if (!ascends || table.put(incarnation, number) != null) {
                     throw new MalformedBytesException(
                             MalformationType.NOT_CANONICAL,
                             "incarnation " + Long.toHexString(incarnation),
                             offset,
                             "distinct incarnations in ascending order");
                 }
-                retired.add(incarnation);
+                previous = incarnation;
             }
-            table = table.with(number, retired);
         }
-        return table;
+        return table.isEmpty()
+                ? NONE
+                : new RetiredIncarnations(toArray(table.keySet()), toArray(table.values()), number);
+    }
+
+    private static long[] toArray(Collection<Long> values) {
+        return values.stream().mapToLong(Long::longValue).toArray();
     }
 
     @Override
