@@ -8,12 +8,15 @@ import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.replica.ReplicaMaintenance;
 import io.whorl.core.replica.ReplicaRegistry;
+import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageFailure;
 import java.util.Map;
 import java.util.TreeMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the indexes of one lane's replicas in line with the cluster state. It tells the replicas which indexes exist,
@@ -24,6 +27,8 @@ import java.util.TreeMap;
  * partitions at about the same time, and the share of partitions that can be queried shows the progress.
  */
 public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
+    private static final Logger LOG = LoggerFactory.getLogger(IndexBuilder.class);
+    private static final long WARNING_INTERVAL_NANOS = 600_000_000_000L;
     private static final int MAX_RECORDS_PER_STEP = 1_024;
 
     /**
@@ -48,6 +53,11 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
     private long lastStepNanos;
     private boolean scheduled;
 
+    /** Whether the last step has found no space for a build. */
+    private boolean paused;
+
+    private long nextWarningAt;
+
     /**
      * @param maxFilterBytes the heap for the filters of all the lane's indexes
      * @param onQuarantine called when a replica cannot be read
@@ -63,6 +73,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
         this.replicas = replicas;
         this.maxFilterBytes = maxFilterBytes;
         this.gauges = gauges;
+        this.nextWarningAt = shard.now();
         this.throttle =
                 new RepairThrottle(shard.lane(), () -> shard.commits().served(), shard::requestsInFlight, maxStepBytes);
         this.onQuarantine = onQuarantine;
@@ -144,7 +155,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
         }
     }
 
-    /** If the disk is full, the next round tries again. */
+    /** If the disk or the memory is full, the next round tries again. */
     private void step() {
         scheduled = false;
         Map.Entry<ReplicaId, Replica> first = pending.firstEntry();
@@ -153,21 +164,38 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
         }
         Replica replica = first.getValue();
         long startedAt = shard.now();
+        paused = false;
         boolean stored = !hasWork(replica) || StorageFailure.run(() -> advance(replica), this::onFailure);
         lastStepNanos = shard.now() - startedAt;
         throttle.recordStep(startedAt);
         if (!hasWork(replica)) {
             pending.remove(replica.id());
         }
-        if (stored || !replica.isReadable()) {
+        if (paused) {
+            warnOfPause(replica.id());
+        } else if (stored || !replica.isReadable()) {
             scheduleStep();
+        }
+    }
+
+    private void warnOfPause(ReplicaId id) {
+        if (shard.now() - nextWarningAt >= 0) {
+            nextWarningAt = shard.now() + WARNING_INTERVAL_NANOS;
+            LOG.warn(
+                    "Node {} has no space to build an index of bucket '{}', and continues when there is some."
+                            + " Delete keys, drop the index, or enlarge the disk or maxInMemoryBytes",
+                    shard.self(),
+                    shard.state()
+                            .bucket(id.bucket())
+                            .map(BucketDefinition::name)
+                            .orElse(""));
         }
     }
 
     private void advance(Replica replica) {
         ReplicaMaintenance maintenance = replica.maintenance();
         if (needsBuild(replica)) {
-            maintenance.buildIndex(MAX_RECORDS_PER_STEP, throttle.stepBytes());
+            paused = !maintenance.buildIndex(MAX_RECORDS_PER_STEP, throttle.stepBytes());
         } else {
             long before = maintenance.termFilterBytes();
             maintenance.fillTermFilter(CandidateRange.MAX_ENTRIES, throttle.stepBytes(), availableFilterBytes);

@@ -203,10 +203,14 @@ public final class ReplicaMaintenance {
         return store.fieldIndexes().unbuilt();
     }
 
-    /** Adds the next records, up to about {@code maxBytes} bytes, to an unbuilt index. */
-    public void buildIndex(int maxRecords, int maxBytes) {
+    /** Adds the next records, up to about {@code maxBytes} bytes, to an unbuilt index. Returns false if there is no space. */
+    public boolean buildIndex(int maxRecords, int maxBytes) {
+        if (!store.fieldIndexes().hasSpaceToBuild()) {
+            return false;
+        }
         steps.run(() -> store.fieldIndexes().build(maxRecords, maxBytes));
         store.changed();
+        return true;
     }
 
     /** Returns the heap size of the filters with which the indexes rule out terms. */

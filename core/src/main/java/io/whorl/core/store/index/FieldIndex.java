@@ -23,6 +23,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * One replica's part of an index on a JSON field: its entries, and its <em>build mark</em>, which says up to which key
@@ -37,6 +38,11 @@ import java.util.TreeSet;
  */
 final class FieldIndex {
     private static final byte[] EMPTY = new byte[0];
+
+    /** A record can have a thousand terms, so a step of the build is stored in batches of about this size on the heap. */
+    private static final int MAX_BUILD_BATCH_BYTES = 256 << 10;
+
+    private static final int ENTRY_OVERHEAD_BYTES = 100;
 
     /** The content of the mark of a finished build. No key is empty. */
     private static final byte[] FINISHED = EMPTY;
@@ -151,14 +157,32 @@ final class FieldIndex {
         batch.put(Space.META, ReplicaKeys.buildMark(replica, number), StoredValueCodec.sealKey(content));
     }
 
-    /** Stores the entries of the next records together with the advanced mark. No change may be staged. */
-    void build(StoredRecords records, int maxRecords, int maxBytes, Runnable onNoTerm) {
+    /**
+     * Stores the entries of the next records together with the advanced mark, as long as there is space. No change may be
+     * staged.
+     */
+    void build(StoredRecords records, int maxRecords, int maxBytes, BooleanSupplier hasSpace, Runnable onNoTerm) {
         RecordPage page = records.page(mark, maxRecords, maxBytes);
         WriteBatch batch = new WriteBatch();
+        long batchBytes = 0;
         for (RecordPage.StoredRecord stored : page.entries()) {
-            entries(stored.key(), stored.record(), Record.empty(), onNoTerm).forEach(entry -> put(entry, batch));
+            for (byte[] entry : entries(stored.key(), stored.record(), Record.empty(), onNoTerm)) {
+                put(entry, batch);
+                batchBytes += ENTRY_OVERHEAD_BYTES + entry.length;
+            }
+            if (batchBytes >= MAX_BUILD_BATCH_BYTES) {
+                advanceMark(stored.key(), batch);
+                if (!hasSpace.getAsBoolean()) {
+                    return;
+                }
+                batch = new WriteBatch();
+                batchBytes = 0;
+            }
         }
-        byte[] next = page.upTo() == null ? FINISHED : page.upTo();
+        advanceMark(page.upTo() == null ? FINISHED : page.upTo(), batch);
+    }
+
+    private void advanceMark(byte[] next, WriteBatch batch) {
         putMark(next, batch);
         storage.apply(batch);
         mark = next;

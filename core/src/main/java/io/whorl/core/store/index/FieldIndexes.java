@@ -171,12 +171,20 @@ public final class FieldIndexes {
         return count;
     }
 
+    /**
+     * Returns true if a build may add entries. The engine would accept them in any case, like all metadata. In memory, a
+     * build stops before callers' writes are rejected.
+     */
+    public boolean hasSpaceToBuild() {
+        return storage.reserve().map(memory -> !memory.isNearlyFull()).orElseGet(storage::hasSpace);
+    }
+
     /** Continues the build of the oldest unbuilt index. No change may be staged. */
     public void build(int maxRecords, int maxBytes) {
         indexes.stream()
                 .filter(index -> !index.isBuilt())
                 .findFirst()
-                .ifPresent(index -> index.build(records, maxRecords, maxBytes, onNoTerm));
+                .ifPresent(index -> index.build(records, maxRecords, maxBytes, this::hasSpaceToBuild, onNoTerm));
     }
 
     /** Returns the heap size of the {@linkplain TermFilter filters}. */
