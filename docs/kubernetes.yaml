@@ -79,6 +79,8 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: MALLOC_ARENA_MAX # keeps glibc from holding freed memory for each thread
+              value: "2"
             - name: WHORL_CLUSTERNAME
               value: shop
             - name: WHORL_LISTEN

@@ -1,5 +1,6 @@
 package io.whorl.storage;
 
+import java.util.Optional;
 import org.rocksdb.Cache;
 import org.rocksdb.LRUCache;
 import org.rocksdb.WriteBufferManager;
@@ -42,6 +43,7 @@ public final class RocksMemory {
     private int users;
     private Cache cache;
     private WriteBufferManager buffers;
+    private Optional<BackgroundCheck> trimmer = Optional.empty();
 
     private RocksMemory(long bytes, long writeBufferBytes, int engines) {
         requireAtLeast("bytes", bytes, writeBufferBytes);
@@ -114,6 +116,7 @@ public final class RocksMemory {
      */
     synchronized RocksMemoryLease acquire() {
         if (users == 0) {
+            trimmer = NativeHeapTrimmer.start(bytes);
             cache = new LRUCache(bytes, shardBits(), false, HIGH_PRIORITY_SHARE);
             // Stalling is disabled: one engine could otherwise wait for another engine's buffers, which might never be
             // flushed.
@@ -130,6 +133,7 @@ public final class RocksMemory {
 
     private synchronized void release() {
         if (--users == 0) {
+            trimmer.ifPresent(BackgroundCheck::stop);
             buffers.close();
             cache.close();
             buffers = null;
