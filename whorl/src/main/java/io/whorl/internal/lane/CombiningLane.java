@@ -30,6 +30,7 @@ import java.util.function.Consumer;
  * <p>A {@link HandOffPolicy} can make the submitter wake the lane's thread instead, so that lanes run in parallel.
  *
  * <p>A thread that owns one of the node's lanes never acquires another, because the tasks of the two lanes would nest.
+ * Nor does a thread whose stack is nearly full, because an overflow in a task would stop the node.
  *
  * <p>Any step can run out of memory, including the report of a failure. An owner therefore releases the lane whatever
  * is thrown, and the lane's thread retries the report until it succeeds.
@@ -192,7 +193,7 @@ final class CombiningLane implements Lane {
 
     /** Runs the queued tasks on this thread, if the lane is idle and this thread owns no other lane. */
     private void combine() {
-        if (onSiblingLane.getAsBoolean()) {
+        if (onSiblingLane.getAsBoolean() || !StackProbe.hasRoomForLane()) {
             wake();
         } else if (acquire()) {
             try {
