@@ -39,9 +39,9 @@ final class ProductionEnvironment implements NodeEnvironment {
     @Override
     public NodeResources open(Config config, Function<String, ThreadFactory> threads, Consumer<Throwable> failures) {
         FutureTask<Optional<NettyTransport>> network = new FutureTask<>(() -> transport(config, threads));
-        if (config.find(HostOptions.LISTEN).isPresent()
-                && config.find(HostOptions.DATA_DIRECTORY).isPresent()) {
+        if (config.find(HostOptions.LISTEN).isPresent()) {
             // In parallel with the storage: in a new JVM each takes a tenth of a second to load its library.
+            // Netty also leaves a thread-local on this thread, which on the caller's would keep the class loader.
             threads.apply("opener").newThread(network).start();
         } else {
             network.run();

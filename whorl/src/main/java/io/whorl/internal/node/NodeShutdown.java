@@ -11,6 +11,7 @@ import io.whorl.core.node.ShutdownControl;
 import io.whorl.core.spi.StorageException;
 import io.whorl.internal.flight.FlightEvents;
 import io.whorl.internal.host.NodeResources;
+import io.whorl.internal.host.RecordMethodCache;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.register.LocalLocks;
 import io.whorl.internal.request.CallbackExecutor;
@@ -141,6 +142,7 @@ final class NodeShutdown {
             FlightEvents.nodeEvent(node.id(), last);
             subscribers.end(last);
         });
+        step("releasing the class loader", RecordMethodCache::clear);
         try {
             callbacks.run(() -> stopped.complete(first));
         } catch (Throwable e) {
