@@ -25,12 +25,12 @@ import io.whorl.internal.NodeMemory;
  * can take the node's share a second time. And each otherwise empty connection or lane can hold one oversized message
  * of up to 16 MiB.
  *
- * <p>The keys and values of the application's requests are not part of the budget, but are limited by it: each lane
- * accepts as many bytes of them as the node has for messages. The following are not covered at all: the results of
- * reads (R records each); the data of nodes without a data directory; a few KiB per replica, that is per bucket and
- * partition on the node; up to 1/64 of the budget for the keys of large values, and 1/32 for the filters of
- * stored indexes; about 10 KiB for each of RocksDB's open
- * files, at most 256 per node; and about 100 MiB for the JVM and RocksDB's code.
+ * <p>On top of the budget, a node uses up to 1/8 of it on the heap: 5/64 for what it remembers about registers, 1/32 for
+ * the filters of stored indexes, and 1/64 for the keys of large values. It also needs a few KiB per replica, that is per
+ * bucket and partition on the node. The JVM, RocksDB's code and the allocator take about 200 MiB outside the heap.
+ *
+ * <p>Requests, their results, views and near caches share what the node's caches and its data in memory leave of three
+ * quarters of the heap. Within that, each lane accepts as many bytes of requests as the node has for messages.
  */
 public final class MemoryBudget {
     private static final long MIB = 1 << 20;

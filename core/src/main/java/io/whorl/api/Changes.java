@@ -105,7 +105,10 @@ public interface Changes<K, V> {
         throw new UnsupportedOperationException("this implementation of Changes does not support consume");
     }
 
-    /** Like {@link #view(long)}, with half of the JVM's maximum heap as the bound. */
+    /**
+     * Like {@link #view(long)}, with half of the JVM's maximum heap as the bound. The bound is lower if the other open
+     * views of this node or client, and the node's caches and data in memory, leave less of 11/16 of the heap.
+     */
     View<K, V> view();
 
     /**

@@ -205,6 +205,11 @@ public final class HeapStorageEngine implements StorageEngine, SpaceReserve {
     }
 
     @Override
+    public long usedBytes() {
+        return limit.usedBytes();
+    }
+
+    @Override
     public boolean hasReserve() {
         return limit.hasReserve();
     }

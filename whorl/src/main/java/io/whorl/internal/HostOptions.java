@@ -109,6 +109,7 @@ public final class HostOptions {
                         NodeOptions.INBOX,
                         new InboxLimits(InboxLimits.DEFAULT.messages(), memory.inboxBytes(config.get(LANES))))
                 .with(NodeOptions.ADMISSION, AdmissionLimits.DEFAULT.withBytes(memory.callerBytes()))
+                .with(NodeOptions.REGISTER_CACHE_BYTES, memory.registerCacheBytes(config.get(LANES)))
                 .with(NodeOptions.KEY_INDEXES, keyIndexLimits(config))
                 .with(NodeOptions.TERM_FILTER_BYTES, memory.termFilterBytes(config.get(LANES)))
                 .with(

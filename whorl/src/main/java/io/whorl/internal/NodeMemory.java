@@ -1,5 +1,7 @@
 package io.whorl.internal;
 
+import io.whorl.core.meter.MemoryAccount;
+import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.internal.platform.Platform;
 import io.whorl.storage.CachingStorageEngine;
@@ -111,7 +113,7 @@ public final class NodeMemory {
 
     /**
      * Returns the bytes of application requests that may be in flight on one lane. Each lane gets as much as the whole
-     * node has for messages.
+     * node has for messages, as far as the node's {@link #account} allows.
      */
     public long callerBytes() {
         return messageBytes() / nodes;
@@ -131,6 +133,19 @@ public final class NodeMemory {
      */
     public long keyIndexBytes(int lanes) {
         return cacheBytes() / nodes / 8 / lanes;
+    }
+
+    /** Returns the bytes in which each of {@code lanes} lanes remembers registers, which come on top of the budget. */
+    public long registerCacheBytes(int lanes) {
+        return Math.max(1, cacheBytes() / nodes / 8 * 5 / lanes);
+    }
+
+    /** Returns a new account for a node with this storage engine. */
+    public MemoryAccount account(long maxHeapBytes, StorageEngine storage) {
+        // Key indexes, term filters and register caches together take as much as the record cache.
+        long caches = 2 * cacheBytes() / nodes;
+        SpaceReserve data = storage.reserve().orElse(null);
+        return new MemoryAccount(maxHeapBytes, () -> caches + (data == null ? 0 : data.usedBytes()));
     }
 
     /** Returns the bytes for the term filters of each of {@code lanes} lanes, which also come on top of the budget. */

@@ -5,6 +5,7 @@ import io.whorl.core.config.AdmissionLimits;
 import io.whorl.core.coordinate.ReplicationLagThrottle;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Failure;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.spi.Lane;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,6 +21,7 @@ public final class AdmissionController {
     private static final long MAX_RETRY_NANOS = 10_000_000_000L;
 
     private final AdmissionLimits limits;
+    private final MemoryAccount memory;
     private final String place;
     public final ReplicationLagThrottle lagThrottle;
     private final AdmissionQueue queue;
@@ -33,31 +35,35 @@ public final class AdmissionController {
             Lane lane,
             AdmissionLimits limits,
             ConcurrencyLimit limit,
+            MemoryAccount memory,
             DeadlineWatcher deadlines,
             String place,
             PlantedBugs bugs) {
         this.limits = limits;
         this.limit = limit;
+        this.memory = memory;
         this.place = place;
-        this.queue = new AdmissionQueue(lane, this, limits, deadlines, bugs);
+        this.queue = new AdmissionQueue(lane, this, limits, memory, deadlines, bugs);
         this.lagThrottle = new ReplicationLagThrottle(lane, inFlight::get, queue::onCapacityAvailable);
     }
 
     /** Returns the controller of a node's lane. */
-    static AdmissionController ofLane(Lane lane, AdmissionLimits limits, DeadlineWatcher deadlines, PlantedBugs bugs) {
+    static AdmissionController ofLane(
+            Lane lane, AdmissionLimits limits, MemoryAccount memory, DeadlineWatcher deadlines, PlantedBugs bugs) {
         ConcurrencyLimit limit = ConcurrencyLimit.ofLane(limits, lane.nanoTime());
-        return new AdmissionController(lane, limits, limit, deadlines, "on this partition's lane", bugs);
+        return new AdmissionController(lane, limits, limit, memory, deadlines, "on this partition's lane", bugs);
     }
 
     /**
-     * Returns the controller of a client's requests to one member.
+     * Returns the controller of a client's requests to one member. The client counts their memory itself.
      *
      * @param timer starts, rejects and expires the queued requests
      */
     public static AdmissionController ofClient(Lane timer, AdmissionLimits limits, String member, PlantedBugs bugs) {
         ConcurrencyLimit limit = ConcurrencyLimit.ofSender(limits, timer.nanoTime());
         String place = "from this client to node " + member;
-        return new AdmissionController(timer, limits, limit, new DeadlineWatcher(timer), place, bugs);
+        return new AdmissionController(
+                timer, limits, limit, MemoryAccount.unlimited(), new DeadlineWatcher(timer), place, bugs);
     }
 
     /**
@@ -82,6 +88,9 @@ public final class AdmissionController {
         boolean throttled = count > 1 && lagThrottle.isPaused();
         if ((count <= maxRequests && !throttled && (count == 1 || totalBytes <= limits.bytes())) || unlimited) {
             limit.recordAdmission(count);
+            if (size > MemoryAccount.SMALL_BYTES) {
+                memory.charge(size);
+            }
             return true;
         }
         unreserve(size);
@@ -130,6 +139,9 @@ public final class AdmissionController {
 
     /** Releases the capacity of a request that has completed. */
     public void release(long size) {
+        if (size > MemoryAccount.SMALL_BYTES) {
+            memory.release(size);
+        }
         unreserve(size);
         queue.onCapacityAvailable();
     }

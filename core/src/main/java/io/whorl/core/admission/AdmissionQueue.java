@@ -6,6 +6,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.AdmissionLimits;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.spi.Lane;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -39,6 +40,7 @@ public final class AdmissionQueue {
     private final Lane lane;
     private final AdmissionController admission;
     private final AdmissionLimits limits;
+    private final MemoryAccount memory;
     private final DeadlineWatcher deadlines;
     private final PlantedBugs bugs;
     private final OverloadDetector detector = new OverloadDetector();
@@ -60,11 +62,13 @@ public final class AdmissionQueue {
             Lane lane,
             AdmissionController admission,
             AdmissionLimits limits,
+            MemoryAccount memory,
             DeadlineWatcher deadlines,
             PlantedBugs bugs) {
         this.lane = lane;
         this.admission = admission;
         this.limits = limits;
+        this.memory = memory;
         this.deadlines = deadlines;
         this.bugs = bugs;
     }
@@ -110,6 +114,7 @@ public final class AdmissionQueue {
         long totalBytes = asyncBytes.addAndGet(bytes);
         int maxQueued = shedding ? Math.min(limits.maxQueued(), admission.limit() / 2) : limits.maxQueued();
         if (count <= maxQueued && (count == 1 || totalBytes <= limits.bytes())) {
+            memory.charge(MemoryAccount.REQUEST_BYTES + bytes);
             return true;
         }
         asyncRequests.decrementAndGet();
@@ -177,6 +182,7 @@ public final class AdmissionQueue {
         if (!entry.caller().isAwaited()) {
             asyncRequests.decrementAndGet();
             asyncBytes.addAndGet(-entry.size());
+            memory.release(MemoryAccount.REQUEST_BYTES + entry.size());
         }
     }
 

@@ -12,6 +12,7 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.Urgency;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.DrainRate;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.runtime.GuardedLane;
 import io.whorl.core.runtime.NodeContext;
@@ -54,6 +55,8 @@ public final class Inbox<Q extends InboxRequest<?>> {
 
     public final AdmissionController admission;
 
+    final ReadWindow reads;
+
     /**
      * Creates the inbox of a lane.
      *
@@ -77,9 +80,13 @@ public final class Inbox<Q extends InboxRequest<?>> {
         this.claimForward = claimForward;
         this.expired = expired;
         this.limits = context.options().get(NodeOptions.INBOX);
-        this.deadlines = new DeadlineWatcher(new GuardedLane(lane, context::runGuarded));
+        Lane guarded = new GuardedLane(lane, context::runGuarded);
+        MemoryAccount memory =
+                context.options().find(NodeOptions.MEMORY_ACCOUNT).orElseGet(MemoryAccount::unlimited);
+        this.deadlines = new DeadlineWatcher(guarded);
+        this.reads = new ReadWindow(guarded, memory);
         this.admission = AdmissionController.ofLane(
-                lane, context.options().get(NodeOptions.ADMISSION), deadlines, context.bugs());
+                lane, context.options().get(NodeOptions.ADMISSION), memory, deadlines, context.bugs());
     }
 
     /** Queues a message on the lane, or rejects it if there is no capacity. */

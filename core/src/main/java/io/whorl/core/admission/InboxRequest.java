@@ -2,6 +2,7 @@ package io.whorl.core.admission;
 
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.core.meter.MemoryAccount;
 
 /**
  * A caller's request as the {@link Inbox} sees it: a size, a timeout and a callback. Once admitted, the request is
@@ -12,14 +13,17 @@ import io.whorl.core.message.Failure;
  */
 public abstract class InboxRequest<R> extends DeadlineWatcher.ExpiringTask implements Callback<R> {
     /** The size of the request's keys and values, in bytes. */
-    final long size;
+    final int size;
 
     final Callback<R> caller;
     private Inbox<?> inbox;
     private long admittedAt;
 
+    /** The size of the large values that the request has read; -1 once it has completed. */
+    private int heldBytes;
+
     protected InboxRequest(long size, Callback<R> caller) {
-        this.size = size;
+        this.size = (int) Math.min(Integer.MAX_VALUE, size);
         this.caller = caller;
     }
 
@@ -51,16 +55,38 @@ public abstract class InboxRequest<R> extends DeadlineWatcher.ExpiringTask imple
         return admittedAt;
     }
 
+    /** Returns the window of the lane that has admitted the request. */
+    public final ReadWindow readWindow() {
+        return inbox.reads;
+    }
+
+    @Override
+    public final void onValuesHeld(long bytes) {
+        if (bytes > MemoryAccount.SMALL_BYTES && heldBytes >= 0) {
+            int added = (int) Math.min(bytes, Integer.MAX_VALUE - heldBytes);
+            heldBytes += added;
+            inbox.reads.hold(added);
+        }
+    }
+
+    private void release() {
+        if (heldBytes > 0) {
+            inbox.reads.release(heldBytes);
+        }
+        heldBytes = -1;
+        inbox.admission.release(size);
+    }
+
     @Override
     public final void onSuccess(R result) {
-        inbox.admission.release(size);
+        release();
         inbox.recordSuccess(admittedAt);
         caller.onSuccess(result);
     }
 
     @Override
     public final void onFailure(Failure failure) {
-        inbox.admission.release(size);
+        release();
         caller.onFailure(failure);
     }
 }

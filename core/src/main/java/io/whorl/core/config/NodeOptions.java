@@ -9,6 +9,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.handoff.HintOptions;
 import io.whorl.core.keyindex.KeyIndexLimits;
 import io.whorl.core.liveness.LivenessSettings;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.ClusterLevel;
@@ -139,6 +140,12 @@ public final class NodeOptions {
 
     /** How many requests from callers on this node may be in flight on one lane. */
     public static final ConfigOption<AdmissionLimits> ADMISSION = of("admission", AdmissionLimits.DEFAULT);
+
+    /** The account to which requests charge their memory. If not set, only {@link #ADMISSION} limits them. */
+    public static final ConfigOption<MemoryAccount> MEMORY_ACCOUNT = ConfigOption.optional("memoryAccount");
+
+    /** The heap of one lane for what it remembers about registers. */
+    public static final ConfigOption<Long> REGISTER_CACHE_BYTES = positive("registerCacheBytes", 4L << 20);
 
     /** How many keys of large records one lane keeps in memory, for scans without values. */
     public static final ConfigOption<KeyIndexLimits> KEY_INDEXES = of("keyIndexes", KeyIndexLimits.NONE);

@@ -6,6 +6,7 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.Failure.OverloadFailure;
 import io.whorl.core.message.Failure.SizeFailure;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.quorum.QuorumVerdict;
 import io.whorl.core.quorum.ReadTally;
 import io.whorl.core.quorum.SlotTally;
@@ -245,6 +246,11 @@ public final class RequestFailures {
     /** The node is overloaded, and the caller may retry after the given time. */
     public static Failure overloaded(long retryAfterNanos, String detail) {
         return new OverloadFailure(Outcome.NOT_APPLIED, retryAfterNanos, detail);
+    }
+
+    /** There is no memory for a request, or for the result of a read. */
+    public static Failure noMemory(MemoryAccount memory) {
+        return overloaded(MemoryAccount.RETRY_NANOS, memory.describeShortage());
     }
 
     /** A write has not begun by its deadline. */

@@ -15,6 +15,9 @@ public interface Callback<T> {
     /** Called when the request has failed. The failure states what is known about the request's effect. */
     void onFailure(Failure failure);
 
+    /** Called before the request completes, whenever it has read further values that it keeps until then. */
+    default void onValuesHeld(long bytes) {}
+
     /**
      * Returns true if a thread is blocked until the request completes. Such a request may stay queued until its
      * deadline, regardless of how many requests are queued.

@@ -1,5 +1,5 @@
 /**
- * A node's counters, gauges and latency histograms.
+ * A node's counters, gauges and latency histograms, and its account of memory.
  *
  * <p>Entry class: {@link io.whorl.core.meter.Meters}.
  *

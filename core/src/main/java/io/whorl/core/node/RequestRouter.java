@@ -12,6 +12,7 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.meter.Counter;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.request.KeyRequest.CandidateRequest;
 import io.whorl.core.request.KeyRequest.RequestType;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
 final class RequestRouter {
     private final NodeContext context;
     private final ShardGroup shards;
+    private final MemoryAccount memory;
     private final ChangeSubmitter changes;
     private final ConnectionTable connections;
     /** By lane. */
@@ -49,6 +51,7 @@ final class RequestRouter {
         this.connections = connections;
         this.context = context;
         this.shards = shards;
+        this.memory = context.options().find(NodeOptions.MEMORY_ACCOUNT).orElseGet(MemoryAccount::unlimited);
         this.changes = changes;
         this.connectionWaits = context.ports().lanes().stream()
                 .map(lane -> new ConnectionWait(context, connections, outbox, lane))
@@ -163,6 +166,11 @@ final class RequestRouter {
         }
         int partition = request.partition(bucket, state.ring());
         Shard shard = shards.owning(partition);
+        if (!callback.isAwaited() && !memory.admitsRequest(request.bytes())) {
+            shard.inbox.admission.queue().recordRejection();
+            counted.onFailure(RequestFailures.noMemory(memory));
+            return;
+        }
         if (request.tryServeDirectly(shard.directReads, state, bucket, partition, options, counted)) {
             return;
         }

@@ -169,7 +169,7 @@ public sealed interface KeyRequest<R> {
             if (!shard.admitsRead(pending, parameters)) {
                 return;
             }
-            if (shard.context().commits().tryBeginRead()) {
+            if (shard.tryBeginRead(pending)) {
                 begin(shard, parameters, pending);
             } else {
                 shard.defer(pending, () -> begin(shard, parameters, pending));

@@ -2,6 +2,7 @@ package io.whorl.core.request;
 
 import io.whorl.api.Outcome;
 import io.whorl.core.admission.DeadlineWatcher;
+import io.whorl.core.admission.ReadWindow;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
@@ -81,7 +82,7 @@ public final class ShardRequests {
         if (!admitsRead(pending, parameters)) {
             return;
         }
-        if (shard.commits().tryBeginRead()) {
+        if (tryBeginRead(pending)) {
             start.run();
         } else {
             defer(pending, start);
@@ -94,7 +95,15 @@ public final class ShardRequests {
                 && preconditions.admits(parameters, pending);
     }
 
-    /** Starts an admitted read after the lane's pending writes are applied, or fails it at its deadline. */
+    /** Returns true if an admitted read may start at once. Otherwise it has to be {@linkplain #defer deferred}. */
+    boolean tryBeginRead(PendingRequest<?> pending) {
+        return pending.readWindow().isOpen() && shard.commits().tryBeginRead();
+    }
+
+    /**
+     * Starts an admitted read once the lane's pending writes are applied and there is memory for its values, or fails it at
+     * its deadline.
+     */
     void defer(PendingRequest<?> pending, Runnable start) {
         Runnable unlessStopped = () -> {
             if (shard.requests().isStopped()) {
@@ -107,7 +116,22 @@ public final class ShardRequests {
                 DeadlineWatcher.ExpiringTask.of(pending.deadline(), unlessStopped, () -> pending.onFailure(expired()));
         deadlines.add(task);
         deadlines.watch();
-        shard.commits().afterCommit(task);
+        ReadWindow window = pending.readWindow();
+        if (window.isOpen()) {
+            startAfterCommit(window, task);
+        } else {
+            window.add(() -> startAfterCommit(window, task));
+        }
+    }
+
+    private void startAfterCommit(ReadWindow window, Runnable task) {
+        shard.commits().afterCommit(() -> {
+            if (window.hasMemory()) {
+                task.run();
+            } else {
+                window.add(() -> startAfterCommit(window, task));
+            }
+        });
     }
 
     /** See {@link RequestPreconditions#expired}. */

@@ -33,6 +33,9 @@ public interface SpaceReserve {
      */
     void requireSpace(long valueBytes);
 
+    /** Returns the heap that counts against the limit, including that of other nodes which share it. */
+    long usedBytes();
+
     /** Returns true if the reserve is not used up. */
     boolean hasReserve();
 

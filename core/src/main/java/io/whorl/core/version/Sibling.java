@@ -1,6 +1,7 @@
 package io.whorl.core.version;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 
 /**
@@ -63,5 +64,15 @@ public record Sibling(Dot dot, byte[] value, long timestamp, long expiry) {
     @Override
     public String toString() {
         return dot + (value == null ? "(withheld)" : "(" + value.length + " bytes)");
+    }
+
+    /** Returns the total size of the values that these siblings carry. */
+    public static long valueBytes(List<Sibling> siblings) {
+        long bytes = 0;
+        for (int i = 0; i < siblings.size(); i++) {
+            byte[] carried = siblings.get(i).value;
+            bytes += carried == null ? 0 : carried.length;
+        }
+        return bytes;
     }
 }

@@ -201,6 +201,11 @@ class SweepSchedulerTest {
     /** Memory that is always nearly full, and admits every write. */
     private static final class NearlyFullMemory implements SpaceReserve {
         @Override
+        public long usedBytes() {
+            return 0;
+        }
+
+        @Override
         public void setReclaimer(Reclaimer reclaimer) {}
 
         @Override

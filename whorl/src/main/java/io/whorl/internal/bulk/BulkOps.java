@@ -142,7 +142,10 @@ public final class BulkOps<K, V> {
                         view.writeRequest(list.bytes(index), mutations.get(index)),
                         view.writing(nanos),
                         callback));
-        return new PerKeyOp<>(writes, () -> checkWrites(list, writes));
+        long valueBytes = mutations.stream()
+                .mapToLong(write -> write.isDelete() ? 0 : write.value().length)
+                .sum();
+        return new PerKeyOp<>(writes.holding(valueBytes), () -> checkWrites(list, writes));
     }
 
     /** Returns the timeout for all requests together. */

@@ -68,7 +68,7 @@ public final class BucketCatalog {
         this.requests = requests;
         this.platform = requests.platform();
         this.localLocks = localLocks;
-        this.nearCaches = new NearCaches(platform);
+        this.nearCaches = new NearCaches(requests.memory());
         this.requestTimeout = requestTimeout;
         this.maxValueSize = maxValueSize;
         this.admitted = admitted;

@@ -135,7 +135,8 @@ public record ChangesHandle<K, V>(
 
     @Override
     public View<K, V> view() {
-        return view(bucket.platform().maxHeapBytes() / 2);
+        long maxBytes = bucket.platform().maxHeapBytes() / 2;
+        return LiveView.load(bucket, scope, new ViewCharge(bucket.requests().memory(), maxBytes, false));
     }
 
     @Override
@@ -143,7 +144,7 @@ public record ChangesHandle<K, V>(
         if (maxBytes < 1) {
             throw new IllegalArgumentException("maxBytes must be positive, but was " + maxBytes);
         }
-        return LiveView.load(bucket, scope, maxBytes);
+        return LiveView.load(bucket, scope, new ViewCharge(bucket.requests().memory(), maxBytes, true));
     }
 
     @Override

@@ -53,7 +53,7 @@ final class LiveView<K, V> implements View<K, V> {
     private final ChangeFeed feed;
     private final ViewContents<K, V> contents;
     private final Map<K, V> map;
-    private final long maxBytes;
+    private final ViewCharge charge;
     private final PlatformLock lock;
     private final List<ViewSubscription<K, V>> subscriptions = new CopyOnWriteArrayList<>();
     private final CompletableFuture<Void> completion = new CompletableFuture<>();
@@ -62,23 +62,24 @@ final class LiveView<K, V> implements View<K, V> {
     private long timerDeadline = ViewEntry.NEVER;
     private volatile boolean closed;
 
-    private LiveView(FollowedBucket<K, V> bucket, FollowScope scope, long maxBytes) {
+    private LiveView(FollowedBucket<K, V> bucket, FollowScope scope, ViewCharge charge) {
         this.bucket = bucket;
         this.platform = bucket.platform();
         this.lock = new PlatformLock(platform);
         this.feed = new ChangeFeed(bucket, scope.with(true, ListingContent.ALL), new FeedListener());
-        this.contents = new ViewContents<>(platform, bucket, scope, feed.clock(), maxBytes, this::publish);
+        this.contents = new ViewContents<>(platform, bucket, scope, feed.clock(), charge, this::publish);
         this.map = contents.asMap();
-        this.maxBytes = maxBytes;
+        this.charge = charge;
         feed.ended().exceptionally(reason -> {
+            charge.release();
             completion.completeExceptionally(reason.getCause());
             return null;
         });
     }
 
     /** Returns a view that is loaded and current. */
-    static <K, V> View<K, V> load(FollowedBucket<K, V> bucket, FollowScope scope, long maxBytes) {
-        LiveView<K, V> view = new LiveView<>(bucket, scope, maxBytes);
+    static <K, V> View<K, V> load(FollowedBucket<K, V> bucket, FollowScope scope, ViewCharge charge) {
+        LiveView<K, V> view = new LiveView<>(bucket, scope, charge);
         try {
             view.feed.startFromBeginning();
             view.feed.awaitLoaded();
@@ -244,11 +245,12 @@ final class LiveView<K, V> implements View<K, V> {
     }
 
     private RuntimeException exceptionFor(Throwable cause) {
-        if (cause instanceof ViewTooLargeException) {
-            return new ViewTooLargeException(maxBytes, cause.getMessage());
+        if (cause instanceof ViewTooLargeException tooLarge) {
+            return new ViewTooLargeException(tooLarge.maxBytes(), cause.getMessage());
         }
         String view = "the view of bucket '" + bucket.definition().name() + "'";
         if (cause instanceof OutOfMemoryError) {
+            long maxBytes = charge.maxBytes();
             return new ViewTooLargeException(
                     maxBytes,
                     view + " has filled the heap before it reached its memory bound of " + maxBytes
@@ -260,6 +262,7 @@ final class LiveView<K, V> implements View<K, V> {
     @Override
     public void close() {
         closed = true;
+        charge.release();
         feed.close();
         subscriptions.forEach(ViewSubscription::close);
         completion.complete(null);

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 
 /**
  * Bounds the memory of all near caches of a node or client, whose own bounds count only keys. Beyond the bound, the largest
@@ -16,7 +17,7 @@ final class NearCacheBudget {
     /** A trim frees one part in this many, so that it is rare. */
     private static final int TRIM_DIVISOR = 16;
 
-    private final long maxBytes;
+    private final LongSupplier limit;
 
     /** Guarded by this object's monitor, which is taken before that of a cache. */
     private final List<WeakReference<NearCache>> caches = new ArrayList<>();
@@ -24,8 +25,13 @@ final class NearCacheBudget {
     /** At least the size of the caches: what the latest trim has left, and everything that was added since. */
     private final AtomicLong charged = new AtomicLong();
 
-    NearCacheBudget(long maxBytes) {
-        this.maxBytes = maxBytes;
+    NearCacheBudget(LongSupplier limit) {
+        this.limit = limit;
+    }
+
+    /** Returns an upper bound of the size of the caches. */
+    long chargedBytes() {
+        return charged.get();
     }
 
     synchronized void register(WeakReference<NearCache> cache) {
@@ -35,17 +41,18 @@ final class NearCacheBudget {
 
     /** Returns false for a result so large that it would displace many others. */
     boolean accepts(long bytes) {
-        return bytes <= maxBytes / TRIM_DIVISOR;
+        return bytes <= limit.getAsLong() / TRIM_DIVISOR;
     }
 
     /** Records that a cache has grown, and evicts if necessary. The caller must not hold the monitor of a cache. */
     void charge(long bytes) {
-        if (charged.addAndGet(bytes) > maxBytes) {
+        if (charged.addAndGet(bytes) > limit.getAsLong()) {
             trim();
         }
     }
 
     private synchronized void trim() {
+        long maxBytes = limit.getAsLong();
         long chargedBefore = charged.get();
         if (chargedBefore <= maxBytes) {
             return;
@@ -56,7 +63,7 @@ final class NearCacheBudget {
         long total = totalOf(live);
         while (total > maxBytes - step) {
             Collections.max(live, Comparator.comparingLong(NearCache::bytes))
-                    .evictBytes(Math.min(step, total - (maxBytes - step)));
+                    .evictBytes(Math.min(Math.max(step, total / TRIM_DIVISOR + 1), total - (maxBytes - step)));
             total = totalOf(live);
         }
         charged.addAndGet(total - chargedBefore);

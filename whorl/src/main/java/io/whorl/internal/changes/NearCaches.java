@@ -1,6 +1,6 @@
 package io.whorl.internal.changes;
 
-import io.whorl.internal.platform.Platform;
+import io.whorl.core.meter.MemoryAccount;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -11,13 +11,10 @@ public final class NearCaches {
 
     private final NearCacheBudget budget;
 
-    /** Creates near caches that may together use a quarter of the JVM's maximum heap. */
-    public NearCaches(Platform platform) {
-        this(platform.maxHeapBytes() / 4);
-    }
-
-    NearCaches(long maxBytes) {
-        this.budget = new NearCacheBudget(maxBytes);
+    /** Creates near caches that together use what the account leaves them. */
+    public NearCaches(MemoryAccount memory) {
+        this.budget = new NearCacheBudget(memory::maxCacheBytes);
+        memory.setCaches(budget::chargedBytes, () -> budget.charge(0));
     }
 
     /** Returns the cache of a bucket for this capacity, and starts to follow the bucket if no cache does. */

@@ -44,7 +44,7 @@ final class ViewContents<K, V> {
     private final Platform platform;
     private final FollowedBucket<K, V> bucket;
     private final FeedClock clock;
-    private final long maxBytes;
+    private final ViewCharge charge;
     private final DifferenceSink<K, V> sink;
     private final ViewKeys<K> keys;
     private final ThrottledWarning decodeWarning;
@@ -77,12 +77,12 @@ final class ViewContents<K, V> {
             FollowedBucket<K, V> bucket,
             FollowScope scope,
             FeedClock clock,
-            long maxBytes,
+            ViewCharge charge,
             DifferenceSink<K, V> sink) {
         this.platform = platform;
         this.bucket = bucket;
         this.clock = clock;
-        this.maxBytes = maxBytes;
+        this.charge = charge;
         this.sink = sink;
         this.keys = new ViewKeys<>(bucket.encoding());
         this.firstEntries = new ArrayList<>(Collections.nCopies(scope.endPartition(), null));
@@ -270,6 +270,7 @@ final class ViewContents<K, V> {
         for (ViewIndex<K, V> index : indexes) {
             index.remove(entry.identity);
         }
+        charge.set(totalBytes(entryBytes, entries.size(), indexes.size()));
     }
 
     private void link(ViewEntry<K, V> entry) {
@@ -369,15 +370,24 @@ final class ViewContents<K, V> {
         return index;
     }
 
+    private static long totalBytes(long bytes, long keyCount, int indexCount) {
+        return bytes + keyCount * indexCount * ViewIndex.BYTES_PER_ENTRY;
+    }
+
     private void requireCapacity(long bytes, long keyCount, int indexCount) {
-        if (bytes + keyCount * indexCount * ViewIndex.BYTES_PER_ENTRY > maxBytes) {
+        long total = totalBytes(bytes, keyCount, indexCount);
+        long maxBytes = charge.maxBytes();
+        if (total > maxBytes) {
+            String remedy = charge.isLoweredTo(maxBytes)
+                    ? "other views and the node's own data take the rest of the heap. Raise -Xmx"
+                    : "raise the bound with changes().view(maxBytes)";
             throw new ViewTooLargeException(
                     maxBytes,
                     "the view of bucket '" + bucket.definition().name() + "' exceeds its memory bound of " + maxBytes
-                            + " bytes at " + keyCount + " keys and " + indexCount + " indexes; raise the bound with"
-                            + " changes().view(maxBytes), view fewer keys with changes().prefix(..).view(), or use"
-                            + " cached(..)");
+                            + " bytes at " + keyCount + " keys and " + indexCount + " indexes; " + remedy
+                            + ", view fewer keys with changes().prefix(..).view(), or use cached(..)");
         }
+        charge.set(total);
     }
 
     /** Releases all memory. From now on, readers get the given exception. */
@@ -388,6 +398,7 @@ final class ViewContents<K, V> {
         indexes.forEach(ViewIndex::clear);
         byDeadline.clear();
         Collections.fill(firstEntries, null);
+        charge.release();
         nextDeadline = ViewEntry.NEVER;
     }
 }

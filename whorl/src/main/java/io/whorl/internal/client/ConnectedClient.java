@@ -31,6 +31,7 @@ import io.whorl.internal.catalog.BucketCatalog;
 import io.whorl.internal.handle.IndexDirectory;
 import io.whorl.internal.handle.SetsHandle;
 import io.whorl.internal.host.NodeThreads;
+import io.whorl.internal.host.RecordMethodCache;
 import io.whorl.internal.lane.LaneGroup;
 import io.whorl.internal.platform.OnPlatform;
 import io.whorl.internal.platform.Platform;
@@ -105,11 +106,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
                 platform,
                 bugs,
                 new RemoteGateway(
-                        connections,
-                        lanes.cluster(),
-                        config.get(NodeOptions.SKIPPED_TIME),
-                        clock,
-                        platform.maxHeapBytes()),
+                        connections, lanes.cluster(), config.get(NodeOptions.SKIPPED_TIME), clock, callbacks.memory()),
                 lanes,
                 callbacks,
                 inFlight,
@@ -395,6 +392,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
         lanes.close();
         requests.failPending();
         callbacks.close();
+        RecordMethodCache.clear();
     }
 
     @Override

@@ -11,6 +11,7 @@ import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.replica.ClusterClock;
@@ -55,8 +56,8 @@ final class RemoteGateway implements Gateway {
             Lane timer,
             SkippedTime skipped,
             ClientClock clusterTime,
-            long maxHeapBytes) {
-        this.heapLimit = new AsyncHeapLimit(maxHeapBytes);
+            MemoryAccount memory) {
+        this.heapLimit = new AsyncHeapLimit(memory);
         this.clusterTime = clusterTime;
         this.connections = connections;
         this.replicaReads = new ReplicaReads(connections);

@@ -264,7 +264,10 @@ final class IndexPageFetcher {
             }
             Optional<IndexMatch> match = matchAhead(entry);
             checked.put(new ByteKey(entry.key()), match);
-            heldBytes += match.isPresent() ? bytes : 0;
+            if (match.isPresent()) {
+                heldBytes += bytes;
+                callback.onValuesHeld(bytes);
+            }
             total += bytes;
         }
         for (ByteKey key : keys) {

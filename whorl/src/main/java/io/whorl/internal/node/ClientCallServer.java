@@ -7,6 +7,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.DeadlineClock;
+import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
@@ -14,6 +15,7 @@ import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.Failure.OverloadFailure;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
@@ -108,7 +110,7 @@ final class ClientCallServer {
                     FailureType.CHANGE_REFUSED,
                     "node " + whorl.nodeId() + " at " + whorl.address()
                             + " does not know this call, because the client runs a newer version: upgrade the node");
-            respond(client, message.request(), LazyCallFormat.FORMAT.encodeFailure(unknown), deadline);
+            respond(client, message.request(), LazyCallFormat.FORMAT.encodeFailure(unknown), false, deadline);
         } else {
             start(new IncomingCall<>(client, message, call.get(), deadline));
         }
@@ -240,13 +242,21 @@ final class ClientCallServer {
     }
 
     /** Sends a response. While the connection's buffer is full, retries until the client's deadline. */
-    private void respond(ClientSession client, long request, byte[] body, long deadline) {
+    private void respond(ClientSession client, long request, byte[] body, boolean isRead, long deadline) {
         Optional<ClusterState> state = node.state();
         long epoch = state.isPresent() ? state.get().epoch() : 0;
         SendResult sent = client.respond(
                 new Envelope(0, epoch, 0, clock.reading(), new ClientMessage.CallResponse(request, body)));
         if (sent == SendResult.FULL && deadline - platform.nanoTime() > 0) {
-            timer.schedule(RETRY_NANOS, () -> respond(client, request, body, deadline));
+            MemoryAccount memory = requests.memory();
+            byte[] kept = isRead && !memory.admitsResult(body.length)
+                    ? LazyCallFormat.FORMAT.encodeFailure(RequestFailures.noMemory(memory))
+                    : body;
+            memory.charge(kept.length);
+            timer.schedule(RETRY_NANOS, () -> {
+                memory.release(kept.length);
+                respond(client, request, kept, isRead, deadline);
+            });
         }
     }
 
@@ -314,7 +324,7 @@ final class ClientCallServer {
         }
 
         private void respond(byte[] body) {
-            ClientCallServer.this.respond(client, request, body, deadline);
+            ClientCallServer.this.respond(client, request, body, call.isReadOnly(), deadline);
         }
     }
 }

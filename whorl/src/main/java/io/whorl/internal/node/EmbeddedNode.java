@@ -25,6 +25,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.ClientMessage;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.node.Node;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
@@ -104,8 +105,10 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         this.platform = environment.platform();
         this.address = config.find(NodeOptions.ADVERTISE)
                 .orElseGet(() -> resources.transport().map(Transport::address).orElse(new Address("localhost", 0)));
+        MemoryAccount memory = config.get(HostOptions.MEMORY).account(platform.maxHeapBytes(), resources.storage());
         CallbackExecutor callbacks = new CallbackExecutor(
                 platform,
+                memory,
                 config.find(HostOptions.CALLBACK_EXECUTOR),
                 threads.named(NodeThreads.CALLBACK),
                 config.nanos(HostOptions.REQUEST_TIMEOUT),
@@ -115,6 +118,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         RandomSource random = environment.random();
         this.node = Node.create(
                 environment.tune(HostOptions.withDerivedOptions(resources.configure(config), address)
+                        .with(NodeOptions.MEMORY_ACCOUNT, memory)
                         .with(NodeOptions.PERSISTENT, environment.isPersistent(config))),
                 new Ports(
                         resources.lanes().cluster(),

@@ -6,9 +6,11 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
+import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.OverloadFailure;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.request.Gateway;
 import io.whorl.internal.platform.Platform;
 import java.time.Duration;
@@ -35,6 +37,9 @@ import java.util.function.Supplier;
  */
 public final class BulkSender<T> {
     private static final int MAX_IN_FLIGHT = 256;
+
+    /** The approximate heap for a key and its outcome, without a value. */
+    private static final int KEY_BYTES = 128;
 
     /** How long to wait beyond the deadline. The node responds by the deadline unless it is stuck itself. */
     private static final long GRACE_NANOS = 1_000_000_000L;
@@ -75,6 +80,11 @@ public final class BulkSender<T> {
 
     private volatile long backoffEnd;
 
+    private long argumentBytes;
+
+    /** Null in a blocking call, whose memory belongs to the calling thread. */
+    private BulkCharge charge;
+
     /** Sends one of the requests. */
     public interface KeySender<T> {
         void send(Gateway node, int index, long nanos, Callback<T> callback);
@@ -99,6 +109,12 @@ public final class BulkSender<T> {
         this.deadline = now + timeoutNanos;
         this.lastTimeout = deadline;
         this.outcomes = new AtomicReferenceArray<>(count);
+    }
+
+    /** Declares the size of the encoded values that the call keeps until it ends. Returns this sender. */
+    public BulkSender<T> holding(long bytes) {
+        argumentBytes = bytes;
+        return this;
     }
 
     /** Sends all requests and waits until all have completed. */
@@ -156,23 +172,34 @@ public final class BulkSender<T> {
     /** Sends all requests from the callback executor, and builds the result there once all have completed. */
     public <R> void start(Supplier<R> result, OpCompletion<R> completion) {
         boolean entered = enter();
-        Runnable resume = () -> requests.callbacks().run(() -> {
-            ApplicationGuard.run(
-                    () -> {
-                        if (sendUntilBlocked()) {
-                            translateFailures();
-                            R value = result.get();
-                            leave(entered);
-                            completion.complete(value);
-                        }
-                    },
-                    e -> {
-                        leave(entered);
-                        completion.fail(e);
-                    });
-        });
+        charge = new BulkCharge(requests.memory());
+        if (!charge.tryAdd(MemoryAccount.REQUEST_BYTES + (long) KEY_BYTES * outcomes.length() + argumentBytes)) {
+            failUnsent(FailureTranslator.exception(RequestFailures.noMemory(requests.memory())));
+            // On this thread, because the call would otherwise wait for the executor without being charged.
+            advance(result, completion, entered);
+            return;
+        }
+        Runnable resume = () -> requests.callbacks().run(() -> advance(result, completion, entered));
         window.wakeBy(resume);
         resume.run();
+    }
+
+    private <R> void advance(Supplier<R> result, OpCompletion<R> completion, boolean entered) {
+        ApplicationGuard.run(
+                () -> {
+                    if (sendUntilBlocked()) {
+                        translateFailures();
+                        R value = result.get();
+                        leave(entered);
+                        completion.complete(value);
+                        charge.release();
+                    }
+                },
+                e -> {
+                    leave(entered);
+                    charge.release();
+                    completion.fail(e);
+                });
     }
 
     /** Must precede completing the future. Otherwise a callback that closes the node would wait for this very call. */
@@ -315,7 +342,11 @@ public final class BulkSender<T> {
 
         @Override
         public void onSuccess(T result) {
-            if (outcomes.compareAndSet(index, null, result)) {
+            long bytes = charge == null ? 0 : ResultSize.of(result);
+            if (bytes > 0 && !charge.tryAdd(bytes)) {
+                // No retry: calls that hold parts of their results would wait for each other.
+                outcomes.compareAndSet(index, null, RequestFailures.noMemory(requests.memory()));
+            } else if (outcomes.compareAndSet(index, null, result)) {
                 requests.recorder().succeeded(kind, startedAt);
             }
             if (throttled) {

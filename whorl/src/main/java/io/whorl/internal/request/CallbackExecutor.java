@@ -1,7 +1,9 @@
 package io.whorl.internal.request;
 
+import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.platform.WorkerPool;
 import java.util.Optional;
@@ -16,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the application's callbacks, either on the application's executor or on a small pool of the node's own. The pool
- * grows while its threads are blocked.
+ * grows while its threads are blocked. A request's outcome is charged to the {@link MemoryAccount} until its callback returns.
  */
 public final class CallbackExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
@@ -26,6 +28,7 @@ public final class CallbackExecutor {
     private static final long STALL_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Platform platform;
+    private final MemoryAccount memory;
     private final int poolSize;
     private final Set<Thread> ownThreads;
     private final Optional<WorkerPool> ownPool;
@@ -38,6 +41,24 @@ public final class CallbackExecutor {
     /** The number of callbacks for which no pool thread has been woken yet. */
     private final AtomicInteger pendingWakeups = new AtomicInteger();
 
+    /** Creates the executor of a client, with a new account. */
+    public CallbackExecutor(
+            Platform platform,
+            Optional<Executor> applicationExecutor,
+            ThreadFactory threads,
+            long timeoutNanos,
+            BiConsumer<Long, Runnable> timer,
+            Executor afterTask) {
+        this(
+                platform,
+                new MemoryAccount(platform.maxHeapBytes()),
+                applicationExecutor,
+                threads,
+                timeoutNanos,
+                timer,
+                afterTask);
+    }
+
     /**
      * @param applicationExecutor the application's executor; empty for a pool whose threads exit when idle
      * @param threads creates the pool's threads
@@ -49,12 +70,14 @@ public final class CallbackExecutor {
      */
     public CallbackExecutor(
             Platform platform,
+            MemoryAccount memory,
             Optional<Executor> applicationExecutor,
             ThreadFactory threads,
             long timeoutNanos,
             BiConsumer<Long, Runnable> timer,
             Executor afterTask) {
         this.platform = platform;
+        this.memory = memory;
         this.poolSize = Math.min(MAX_THREADS, Math.max(2, platform.availableProcessors()));
         this.ownThreads = platform.newConcurrentSet();
         this.afterTask = afterTask;
@@ -118,19 +141,83 @@ public final class CallbackExecutor {
         }
     }
 
-    /** Returns a callback that invokes the given one on the executor. */
-    public <T> Callback<T> on(Callback<T> callback) {
-        return new Callback<>() {
-            @Override
-            public void onSuccess(T result) {
-                run(() -> callback.onSuccess(result));
-            }
+    /** Returns the account of the node or client. */
+    public MemoryAccount memory() {
+        return memory;
+    }
 
-            @Override
-            public void onFailure(Failure failure) {
-                run(() -> callback.onFailure(failure));
+    /**
+     * Returns a callback that invokes the given one on the executor. If there is no memory for the result of a read to
+     * wait in, the request fails as overloaded instead.
+     */
+    public <T> Callback<T> on(Callback<T> callback) {
+        return new QueuedOutcome<>(callback);
+    }
+
+    private final class QueuedOutcome<T> implements Callback<T>, Runnable {
+        private final Callback<T> callback;
+        private T result;
+        private Failure failure;
+
+        /** What is charged for the values of the result. */
+        private long heldBytes;
+
+        QueuedOutcome(Callback<T> callback) {
+            this.callback = callback;
+        }
+
+        @Override
+        public void onValuesHeld(long bytes) {
+            heldBytes += bytes;
+            memory.charge(bytes);
+        }
+
+        @Override
+        public void onSuccess(T value) {
+            long bytes = releaseValues() + ResultSize.of(value);
+            if (memory.admitsResult(bytes)) {
+                result = value;
+                heldBytes = bytes;
+                enqueue();
+            } else {
+                onFailure(RequestFailures.noMemory(memory));
             }
-        };
+        }
+
+        @Override
+        public void onFailure(Failure cause) {
+            releaseValues();
+            failure = cause;
+            enqueue();
+        }
+
+        private long releaseValues() {
+            long bytes = heldBytes;
+            if (bytes > 0) {
+                heldBytes = 0;
+                memory.release(bytes);
+            }
+            return bytes;
+        }
+
+        private void enqueue() {
+            memory.charge(MemoryAccount.REQUEST_BYTES + heldBytes);
+            CallbackExecutor.this.run(this);
+        }
+
+        @Override
+        public void run() {
+            try {
+                if (failure == null) {
+                    callback.onSuccess(result);
+                } else {
+                    callback.onFailure(failure);
+                }
+            } finally {
+                result = null; // queues and timers may refer to this object for a while
+                memory.release(MemoryAccount.REQUEST_BYTES + heldBytes);
+            }
+        }
     }
 
     /** Returns true if the calling thread belongs to the pool, and so must not wait for the pool to terminate. */

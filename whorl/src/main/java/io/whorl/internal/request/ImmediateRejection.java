@@ -18,6 +18,8 @@ final class ImmediateRejection<T> implements Callback<T> {
     /** Accessed only by the calling thread. */
     private boolean calling = true;
 
+    private boolean holdsValues;
+
     /** Must be called on the caller's thread. */
     ImmediateRejection(Callback<T> direct, Callback<T> onExecutor) {
         this.direct = direct;
@@ -29,6 +31,13 @@ final class ImmediateRejection<T> implements Callback<T> {
         calling = false;
     }
 
+    /** A request that holds values was not rejected at once, and the executor's callback has to release them. */
+    @Override
+    public void onValuesHeld(long bytes) {
+        holdsValues = true;
+        onExecutor.onValuesHeld(bytes);
+    }
+
     @Override
     public void onSuccess(T result) {
         onExecutor.onSuccess(result);
@@ -36,7 +45,7 @@ final class ImmediateRejection<T> implements Callback<T> {
 
     @Override
     public void onFailure(Failure failure) {
-        boolean stillCalling = Thread.currentThread() == caller && calling;
+        boolean stillCalling = Thread.currentThread() == caller && calling && !holdsValues;
         (stillCalling ? direct : onExecutor).onFailure(failure);
     }
 }

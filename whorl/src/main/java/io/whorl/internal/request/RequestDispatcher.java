@@ -5,13 +5,16 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.lane.LaneGroup;
+import io.whorl.internal.lane.StackProbe;
 import io.whorl.internal.platform.Platform;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -112,6 +115,23 @@ public final class RequestDispatcher {
         return callbacks;
     }
 
+    /** Returns the account of this node's or client's heap. */
+    public MemoryAccount memory() {
+        return callbacks.memory();
+    }
+
+    /**
+     * Charges an asynchronous call that consists of several requests. The call must release the bytes when it ends.
+     *
+     * @throws io.whorl.api.OverloadedException if there is no memory for the call
+     */
+    public void chargeCall(long bytes) {
+        if (!memory().admitsRequest(bytes)) {
+            throw FailureTranslator.exception(RequestFailures.noMemory(memory()));
+        }
+        memory().charge(bytes);
+    }
+
     /** Returns the queues that serialize the updates of each key. */
     public UpdateQueues updates() {
         return updates;
@@ -164,8 +184,10 @@ public final class RequestDispatcher {
      * admitted even if the node has begun to close.
      *
      * @throws WhorlException if the node has stopped accepting calls
+     * @throws StackOverflowError if the caller's stack is too full for a request; nothing has changed
      */
     public void enter() {
+        StackProbe.requireRoomForRequest();
         if (!inFlight.enter()) {
             throw closedException.get();
         }
@@ -388,6 +410,11 @@ public final class RequestDispatcher {
         }
 
         @Override
+        public void onValuesHeld(long bytes) {
+            callback.onValuesHeld(bytes);
+        }
+
+        @Override
         public long beginBy() {
             return callback.beginBy();
         }
@@ -414,6 +441,11 @@ public final class RequestDispatcher {
         public void onFailure(Failure failure) {
             inFlight.leave();
             callback.onFailure(crashed ? lostInCrash() : failure);
+        }
+
+        @Override
+        public void onValuesHeld(long bytes) {
+            callback.onValuesHeld(bytes);
         }
 
         @Override

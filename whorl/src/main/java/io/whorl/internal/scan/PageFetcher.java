@@ -34,6 +34,7 @@ public abstract class PageFetcher<E, T> {
     private final List<E> entries = new ArrayList<>();
     private final PartitionSurvey survey;
     private long bytes;
+    private long reportedBytes;
     private boolean isCutShort;
 
     /** The page's timeout starts now. */
@@ -162,6 +163,10 @@ public abstract class PageFetcher<E, T> {
         }
 
         private void continueAt(ScanPosition next, int concurrency) {
+            if (bytes > reportedBytes) {
+                callback.onValuesHeld(bytes - reportedBytes);
+                reportedBytes = bytes;
+            }
             if (next.partition() >= bounds.end()) {
                 callback.onSuccess(new RawPage<>(entries, Optional.empty()));
             } else if (isOver()) {

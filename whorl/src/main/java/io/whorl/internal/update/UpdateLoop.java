@@ -1,7 +1,9 @@
 package io.whorl.internal.update;
 
+import io.whorl.api.OverloadedException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.ApplicationGuard;
 import io.whorl.internal.request.FailureTranslator;
@@ -93,6 +95,12 @@ public record UpdateLoop<R>(RequestDispatcher requests, KeyUpdate<R> update) imp
 
         void start() {
             requests.enter();
+            try {
+                requests.chargeCall(MemoryAccount.REQUEST_BYTES);
+            } catch (OverloadedException e) {
+                requests.leave();
+                throw e;
+            }
             CompletableFuture<Void> granted = new CompletableFuture<>();
             turn = update.enqueue(() -> granted.complete(null));
             if (granted.isDone()) {
@@ -123,6 +131,17 @@ public record UpdateLoop<R>(RequestDispatcher requests, KeyUpdate<R> update) imp
         }
 
         private <T> void send(SendStep<T, R> request) {
+            Callback<T> nextStep = requests.callbacks().on(new Callback<>() {
+                @Override
+                public void onSuccess(T result) {
+                    take(() -> request.onResult(result));
+                }
+
+                @Override
+                public void onFailure(Failure failure) {
+                    take(() -> request.onFailure(FailureTranslator.forCaller(failure)));
+                }
+            });
             turn.requestSent();
             // The turn is notified directly, because the callback executor may be blocked by an update that waits for
             // it.
@@ -130,13 +149,13 @@ public record UpdateLoop<R>(RequestDispatcher requests, KeyUpdate<R> update) imp
                 @Override
                 public void onSuccess(T result) {
                     turn.requestEnded();
-                    requests.callbacks().run(() -> take(() -> request.onResult(result)));
+                    nextStep.onSuccess(result);
                 }
 
                 @Override
                 public void onFailure(Failure failure) {
                     turn.requestEnded();
-                    requests.callbacks().run(() -> take(() -> request.onFailure(FailureTranslator.forCaller(failure))));
+                    nextStep.onFailure(failure);
                 }
             });
         }
@@ -149,6 +168,7 @@ public record UpdateLoop<R>(RequestDispatcher requests, KeyUpdate<R> update) imp
         /** Lets the next queued update start. */
         private void release() {
             if (released.compareAndSet(false, true)) {
+                requests.memory().release(MemoryAccount.REQUEST_BYTES);
                 requests.leave();
             }
             turn.end();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.internal.changes.NearCache.SharedValue;
 import java.time.Duration;
 import java.util.Optional;
@@ -18,7 +19,8 @@ class NearCacheBudgetTest {
 
     private final Whorl node =
             Whorl.builder().partitions(1).requestTimeout(Duration.ofSeconds(60)).start();
-    private final NearCaches caches = new NearCaches(MAX_BYTES);
+    private final MemoryAccount memory = new MemoryAccount(4 * MAX_BYTES);
+    private final NearCaches caches = new NearCaches(memory);
 
     @AfterEach
     void closeNode() {
@@ -46,6 +48,18 @@ class NearCacheBudgetTest {
         return IntStream.range(0, KEYS)
                 .filter(i -> cache.find("k" + i, Long.MAX_VALUE) != null)
                 .count();
+    }
+
+    @Test
+    void caches_give_way_to_views_and_fill_again_when_those_are_gone() {
+        NearCache cache = filledCache("first", KEYS, 1_000);
+        long viewBytes = memory.bytesLeftForViews();
+
+        memory.addViewBytes(viewBytes);
+        assertThat(hits(cache)).isZero();
+
+        memory.addViewBytes(-viewBytes);
+        assertThat(hits(filledCache("second", KEYS, 1_000))).isEqualTo(KEYS);
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.whorl.core.changes.FollowScope;
 import io.whorl.core.changes.FollowScope.ListingContent;
 import io.whorl.core.changes.KeyChange;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.version.Actor;
@@ -39,7 +40,7 @@ class ViewContentsTest {
                     read -> Optional.of(encoding.decode(read.siblings().get(0).value()))),
             new FollowScope(0, 2, new byte[0], true, ListingContent.ALL),
             new FeedClock(Platform.system(), new ClusterClock(System::nanoTime, System::currentTimeMillis)),
-            Long.MAX_VALUE,
+            new ViewCharge(MemoryAccount.unlimited(), Long.MAX_VALUE, true),
             (identity, key, before, after, expired) -> differences.add(key + ": " + before + " to " + after));
 
     private void deliver(int partition, String key, String value, long counter) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.core.meter.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class AsyncHeapLimitTest {
     private static final long HEAP_BYTES = 60 << 20;
 
-    private final AsyncHeapLimit limit = new AsyncHeapLimit(HEAP_BYTES);
+    private final AsyncHeapLimit limit = new AsyncHeapLimit(new MemoryAccount(HEAP_BYTES));
     private final List<Object> outcomes = new ArrayList<>();
     private final Callback<String> caller = new Callback<>() {
         @Override
@@ -38,17 +39,18 @@ class AsyncHeapLimitTest {
     @Test
     void a_small_heap_holds_a_burst_of_small_requests_but_no_flood() {
         assertThat(reserveAll(120)).hasSizeBetween(10_000, 20_000);
-        assertThat(limit.failure().detail()).contains("a quarter of the heap, 15728640 bytes");
+        assertThat(limit.failure().detail()).contains("of the 15728640 bytes of heap");
     }
 
     @Test
     void a_success_and_a_failure_each_make_room_for_another_request() {
         List<Callback<String>> accepted = reserveAll(4_000);
 
+        Failure failure = limit.failure();
         accepted.get(0).onSuccess("stored");
-        accepted.get(1).onFailure(limit.failure());
+        accepted.get(1).onFailure(failure);
 
-        assertThat(outcomes).containsExactly("stored", limit.failure());
+        assertThat(outcomes).containsExactly("stored", failure);
         assertThat(reserveAll(4_000)).hasSize(2);
     }
 

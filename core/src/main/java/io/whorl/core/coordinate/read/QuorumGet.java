@@ -33,6 +33,7 @@ import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.Record;
+import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -451,6 +452,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
             knowsKey = true;
         }
         responses.add(from, record);
+        callback.onValuesHeld(Sibling.valueBytes(record.siblings()));
         tally.respond(from, knowsKey);
     }
 

@@ -376,8 +376,13 @@ public final class QuorumScan implements InFlightRequest {
             return false;
         }
         return StorageFailure.runUnlessQuarantined(
-                () -> responses.put(shard.self(), execute(localReplica.get(), scan)),
+                () -> addResponse(shard.self(), execute(localReplica.get(), scan)),
                 failure -> lastRejection = failure.message());
+    }
+
+    private void addResponse(NodeId from, ReplicaMessage.ScanResponse page) {
+        responses.put(from, page);
+        callback.onValuesHeld(page.bytes());
     }
 
     /** Periodically asks one more node, for as long as too few have responded. */
@@ -397,7 +402,7 @@ public final class QuorumScan implements InFlightRequest {
             return;
         }
         if (response instanceof ReplicaMessage.ScanResponse page) {
-            responses.put(from, page);
+            addResponse(from, page);
         } else if (response instanceof ReplicaMessage.RequestRejected rejection) {
             lastRejection = "node " + from + " responded with " + rejection.reason() + " (" + rejection.detail() + ")";
             awaitsEpoch |= rejection.reason() == RejectionReason.STALE_EPOCH;
