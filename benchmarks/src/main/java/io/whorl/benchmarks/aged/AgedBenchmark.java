@@ -29,7 +29,7 @@ public final class AgedBenchmark {
     private static final double MAX_RATIO = 1.3;
     private static final int WARM_UP_PAIRS = 6;
     private static final int PAIRS = 15;
-    private static final int REQUESTS_PER_TURN = 1_000;
+    private static final int REQUESTS_PER_TURN = 320;
     private static final int LISTED_PARTS = 12;
 
     /** Long enough for what a cluster keeps for a fixed time, such as expired values and tombstones, to go. */

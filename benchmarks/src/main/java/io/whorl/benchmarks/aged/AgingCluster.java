@@ -21,7 +21,7 @@ import java.util.stream.IntStream;
 /** Three simulated nodes under a {@link SteadyChurn}. Node 0 never restarts, so its heap keeps all that it has ever leaked. */
 final class AgingCluster {
     private static final int NODES = 3;
-    private static final int REQUESTS_IN_FLIGHT = 16;
+    
     private static final Duration PAUSE = Duration.ofSeconds(10);
 
     private final World world;
@@ -35,7 +35,7 @@ final class AgingCluster {
                 .nodes(NODES)
                 .options(config -> withDefaults(config).with(NodeOptions.PARTITIONS, partitions))
                 .start();
-        this.churn = new SteadyChurn(keys);
+        this.churn = new SteadyChurn(world.home().platform(), keys);
         churn.load(cluster.node(0));
     }
 
@@ -75,8 +75,7 @@ final class AgingCluster {
     private void restart(int index) throws InterruptedException {
         cluster.stop(index);
         cluster.startAll();
-        cluster.awaitReady();
-        world.sleep(PAUSE);
+        world.sleep(PAUSE); cluster.awaitReady();
         churn.runRound(cluster.node(index));
     }
 
@@ -88,7 +87,7 @@ final class AgingCluster {
         churn.runRound(cluster.node(NODES));
         host.permitLeaving();
         world.spawn(cluster.platform(NODES), "leave", () -> cluster.node(NODES).leave());
-        world.await(host + " has left", () -> !host.isInService());
+        world.sleep(PAUSE); world.await(host + " has left", () -> !host.isInService());
         cluster.settle();
         useThroughEveryCaller();
     }
@@ -108,13 +107,7 @@ final class AgingCluster {
     }
 
     void send(MeasuredRequest kind, int count) {
-        IntFunction<CompletableFuture<?>> requests = churn.requests(cluster.node(0), kind);
-        for (int sent = 0; sent < count; sent += REQUESTS_IN_FLIGHT) {
-            CompletableFuture<?>[] calls = IntStream.range(sent, Math.min(count, sent + REQUESTS_IN_FLIGHT))
-                    .mapToObj(requests)
-                    .toArray(CompletableFuture<?>[]::new);
-            world.home().platform().join(CompletableFuture.allOf(calls));
-        }
+        churn.run(count, churn.requests(cluster.node(0), kind));
     }
 
     /** Returns the bytes of all nodes' stored keys and values, by key space and, for metadata, by tag. */

@@ -1,5 +1,7 @@
 package io.whorl.benchmarks.aged;
 
+import io.whorl.api.AsyncSets;
+import io.whorl.internal.platform.Platform;
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
 import io.whorl.api.AsyncBucket;
@@ -21,12 +23,12 @@ import java.util.stream.IntStream;
 
 /** Data of every kind, and changes after which the same data is live again. Only the counters' totals differ. */
 final class SteadyChurn {
-    private static final int COUNTERS = 32;
-    private static final int KEYS_PER_ROUND = 4;
+    private static final int COUNTERS = 16;
+    private static final int REQUESTS_IN_FLIGHT = 16;
     private static final Duration LIFETIME = Duration.ofMinutes(5);
     private static final IndexField<String> CUSTOMER = IndexField.text("/customer");
 
-    private final int keys;
+    private final Platform platform; private final int keys;
     private int nextKey;
     private long adds;
 
@@ -39,7 +41,7 @@ final class SteadyChurn {
     }
 
     /** @param keys the number of documents; there are a tenth as many registers and elements of sets */
-    SteadyChurn(int keys) {
+    SteadyChurn(Platform platform, int keys) { this.platform = platform;
         this.keys = keys;
         this.nextKey = keys;
     }
@@ -51,29 +53,19 @@ final class SteadyChurn {
                 "sessions", BucketOptions.builder().expireAfter(LIFETIME).build());
         node.createBucket("cache", BucketOptions.builder().maxBytes(1 << 20).build());
         orders(node).index(CUSTOMER).awaitBuilt(LIFETIME);
-        for (int key = 0; key < keys; key++) {
-            orders(node).put(key, document(key));
-            if (key % 10 == 0) {
-                names(node).putIfAbsent(key, "taken");
-                tags(node).add(key % COUNTERS, key);
-            }
-        }
+        run(keys, requests(node, MeasuredRequest.PUT));
+run((keys + 9) / 10, number -> names(node).async().putIfAbsent(number * 10, "taken"));
+run((keys + 9) / 10, number -> tags(node).async().add(number % COUNTERS, number));
     }
 
-    /** Overwrites some live keys, and creates and removes keys that were never used before. */
+    /** Overwrites a live key, and creates and removes keys that were never used before. */
     void runRound(BucketOperations caller) {
-        for (int i = 0; i < KEYS_PER_ROUND; i++) {
-            int key = nextKey++;
-            orders(caller).put(key % keys, document(key % keys));
-            orders(caller).put(key, document(key));
-            orders(caller).delete(key);
-            bucket(caller, "sessions").put(key, "expires");
-            bucket(caller, "cache").put(key, "cached");
-            bucket(caller, "cache").delete(key);
-            tags(caller).add(key % COUNTERS, key);
-            tags(caller).remove(key % COUNTERS, key);
-        }
-        int key = nextKey;
+        AsyncBucket<Integer, String> orders = orders(caller).async();
+AsyncBucket<Integer, String> cache = bucket(caller, "cache").async();
+AsyncSets<Integer, Integer> tags = tags(caller).async();
+int key = nextKey++;
+platform.join(CompletableFuture.allOf(orders.put(key % keys, document(key % keys)), orders.put(key, document(key)), bucket(caller, "sessions").async().put(key, "expires"), cache.put(key, "cached"), tags.add(key % COUNTERS, key)));
+platform.join(CompletableFuture.allOf(orders.delete(key), cache.delete(key), tags.remove(key % COUNTERS, key)));
         Registers<Integer, String> names = names(caller);
         names.putIfAbsent(key, "reserved");
         caller.transact(transaction -> {
@@ -83,18 +75,18 @@ final class SteadyChurn {
         });
         names.asMap().remove(-key);
         caller.locks("jobs").tryAcquire("job-" + key, LIFETIME).ifPresent(Lock::close);
-        for (int counter = 0; counter < COUNTERS; counter++) {
-            visits(caller).add(counter, 1);
-            adds++;
-        }
-    }
+        AsyncCounters<Integer> visits = visits(caller).async();
+run(COUNTERS, counter -> visits.add(counter, 1)); adds += COUNTERS; }
+
+/** Runs requests a few at a time, because each wait of a simulated thread costs more than a request. */
+void run(int count, IntFunction<CompletableFuture<?>> requests) {
+for (int sent = 0; sent < count; sent += REQUESTS_IN_FLIGHT) {
+platform.join(CompletableFuture.allOf(IntStream.range(sent, Math.min(count, sent + REQUESTS_IN_FLIGHT)).mapToObj(requests).toArray(CompletableFuture<?>[]::new))); } }
 
     /** Creates, fills, follows and drops a bucket. */
     void useTemporaryBucket(Whorl node) {
         String name = "import-" + nextKey;
-        for (int key = 0; key < COUNTERS; key++) {
-            bucket(node, name).put(key, document(key));
-        }
+        AsyncBucket<Integer, String> imported = bucket(node, name).async(); run(REQUESTS_IN_FLIGHT, key -> imported.put(key, document(key)));
         bucket(node, name).view().close();
         node.dropBucket(name);
     }
