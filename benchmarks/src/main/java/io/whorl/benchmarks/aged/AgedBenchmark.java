@@ -32,8 +32,13 @@ public final class AgedBenchmark {
     private static final int REQUESTS_PER_TURN = 320;
     private static final int LISTED_PARTS = 12;
 
+    /** Both clusters end with the same load, which fills the buffers of fixed size in the fresh one too. */
+    private static final int COMMON_ROUNDS = 8;
+
+    private static final Duration ROUND_TIME = Duration.ofSeconds(10);
+
     /** Long enough for what a cluster keeps for a fixed time, such as expired values and tombstones, to go. */
-    private static final Duration IDLE_TIME = Duration.ofMinutes(15);
+    private static final Duration IDLE_TIME = Duration.ofMinutes(11);
 
     private boolean isWithinBound = true;
 
@@ -51,11 +56,12 @@ public final class AgedBenchmark {
         AgingCluster aged = new AgingCluster(world, options.integer("--partitions"), options.integer("--keys"));
         aged.age(options.integer("--restarts"), options.integer("--visitors"));
         AgingCluster fresh = new AgingCluster(world, options.integer("--partitions"), options.integer("--keys"));
-        for (int round = 0; round < 2; round++) {
+        for (int round = 0; round < COMMON_ROUNDS; round++) {
             aged.useThroughEveryCaller();
             fresh.useThroughEveryCaller();
-            world.sleep(IDLE_TIME);
+            world.sleep(ROUND_TIME);
         }
+        world.sleep(IDLE_TIME);
         aged.verify();
         fresh.verify();
         System.out.printf(Locale.ROOT, "%-48s %10s %10s %6s%n", "", "fresh", "aged", "ratio");

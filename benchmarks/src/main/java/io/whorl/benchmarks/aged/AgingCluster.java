@@ -14,14 +14,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 
 /** Three simulated nodes under a {@link SteadyChurn}. Node 0 never restarts, so its heap keeps all that it has ever leaked. */
 final class AgingCluster {
     private static final int NODES = 3;
-    
+
     private static final Duration PAUSE = Duration.ofSeconds(10);
 
     private final World world;
@@ -75,7 +72,8 @@ final class AgingCluster {
     private void restart(int index) throws InterruptedException {
         cluster.stop(index);
         cluster.startAll();
-        world.sleep(PAUSE); cluster.awaitReady();
+        world.sleep(PAUSE);
+        cluster.awaitReady();
         churn.runRound(cluster.node(index));
     }
 
@@ -87,7 +85,8 @@ final class AgingCluster {
         churn.runRound(cluster.node(NODES));
         host.permitLeaving();
         world.spawn(cluster.platform(NODES), "leave", () -> cluster.node(NODES).leave());
-        world.sleep(PAUSE); world.await(host + " has left", () -> !host.isInService());
+        world.sleep(PAUSE);
+        world.await(host + " has left", () -> !host.isInService());
         cluster.settle();
         useThroughEveryCaller();
     }

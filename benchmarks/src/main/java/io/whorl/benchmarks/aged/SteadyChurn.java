@@ -1,12 +1,11 @@
 package io.whorl.benchmarks.aged;
 
-import io.whorl.api.AsyncSets;
-import io.whorl.internal.platform.Platform;
 import io.whorl.BucketOperations;
 import io.whorl.Whorl;
 import io.whorl.api.AsyncBucket;
 import io.whorl.api.AsyncCounters;
 import io.whorl.api.AsyncRegisters;
+import io.whorl.api.AsyncSets;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
@@ -15,6 +14,7 @@ import io.whorl.api.IndexField;
 import io.whorl.api.Lock;
 import io.whorl.api.Registers;
 import io.whorl.api.Sets;
+import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,7 +28,8 @@ final class SteadyChurn {
     private static final Duration LIFETIME = Duration.ofMinutes(5);
     private static final IndexField<String> CUSTOMER = IndexField.text("/customer");
 
-    private final Platform platform; private final int keys;
+    private final Platform platform;
+    private final int keys;
     private int nextKey;
     private long adds;
 
@@ -41,7 +42,8 @@ final class SteadyChurn {
     }
 
     /** @param keys the number of documents; there are a tenth as many registers and elements of sets */
-    SteadyChurn(Platform platform, int keys) { this.platform = platform;
+    SteadyChurn(Platform platform, int keys) {
+        this.platform = platform;
         this.keys = keys;
         this.nextKey = keys;
     }
@@ -54,18 +56,23 @@ final class SteadyChurn {
         node.createBucket("cache", BucketOptions.builder().maxBytes(1 << 20).build());
         orders(node).index(CUSTOMER).awaitBuilt(LIFETIME);
         run(keys, requests(node, MeasuredRequest.PUT));
-run((keys + 9) / 10, number -> names(node).async().putIfAbsent(number * 10, "taken"));
-run((keys + 9) / 10, number -> tags(node).async().add(number % COUNTERS, number));
+        run((keys + 9) / 10, number -> names(node).async().putIfAbsent(number * 10, "taken"));
+        run((keys + 9) / 10, number -> tags(node).async().add(number % COUNTERS, number));
     }
 
     /** Overwrites a live key, and creates and removes keys that were never used before. */
     void runRound(BucketOperations caller) {
         AsyncBucket<Integer, String> orders = orders(caller).async();
-AsyncBucket<Integer, String> cache = bucket(caller, "cache").async();
-AsyncSets<Integer, Integer> tags = tags(caller).async();
-int key = nextKey++;
-platform.join(CompletableFuture.allOf(orders.put(key % keys, document(key % keys)), orders.put(key, document(key)), bucket(caller, "sessions").async().put(key, "expires"), cache.put(key, "cached"), tags.add(key % COUNTERS, key)));
-platform.join(CompletableFuture.allOf(orders.delete(key), cache.delete(key), tags.remove(key % COUNTERS, key)));
+        AsyncBucket<Integer, String> cache = bucket(caller, "cache").async();
+        AsyncSets<Integer, Integer> tags = tags(caller).async();
+        int key = nextKey++;
+        platform.join(CompletableFuture.allOf(
+                orders.put(key % keys, document(key % keys)),
+                orders.put(key, document(key)),
+                bucket(caller, "sessions").async().put(key, "expires"),
+                cache.put(key, "cached"),
+                tags.add(key % COUNTERS, key)));
+        platform.join(CompletableFuture.allOf(orders.delete(key), cache.delete(key), tags.remove(key % COUNTERS, key)));
         Registers<Integer, String> names = names(caller);
         names.putIfAbsent(key, "reserved");
         caller.transact(transaction -> {
@@ -76,17 +83,24 @@ platform.join(CompletableFuture.allOf(orders.delete(key), cache.delete(key), tag
         names.asMap().remove(-key);
         caller.locks("jobs").tryAcquire("job-" + key, LIFETIME).ifPresent(Lock::close);
         AsyncCounters<Integer> visits = visits(caller).async();
-run(COUNTERS, counter -> visits.add(counter, 1)); adds += COUNTERS; }
+        run(COUNTERS, counter -> visits.add(counter, 1));
+        adds += COUNTERS;
+    }
 
-/** Runs requests a few at a time, because each wait of a simulated thread costs more than a request. */
-void run(int count, IntFunction<CompletableFuture<?>> requests) {
-for (int sent = 0; sent < count; sent += REQUESTS_IN_FLIGHT) {
-platform.join(CompletableFuture.allOf(IntStream.range(sent, Math.min(count, sent + REQUESTS_IN_FLIGHT)).mapToObj(requests).toArray(CompletableFuture<?>[]::new))); } }
+    /** Runs requests a few at a time, because each wait of a simulated thread costs more than a request. */
+    void run(int count, IntFunction<CompletableFuture<?>> requests) {
+        for (int sent = 0; sent < count; sent += REQUESTS_IN_FLIGHT) {
+            platform.join(CompletableFuture.allOf(IntStream.range(sent, Math.min(count, sent + REQUESTS_IN_FLIGHT))
+                    .mapToObj(requests)
+                    .toArray(CompletableFuture<?>[]::new)));
+        }
+    }
 
     /** Creates, fills, follows and drops a bucket. */
     void useTemporaryBucket(Whorl node) {
         String name = "import-" + nextKey;
-        AsyncBucket<Integer, String> imported = bucket(node, name).async(); run(REQUESTS_IN_FLIGHT, key -> imported.put(key, document(key)));
+        AsyncBucket<Integer, String> imported = bucket(node, name).async();
+        run(REQUESTS_IN_FLIGHT, key -> imported.put(key, document(key)));
         bucket(node, name).view().close();
         node.dropBucket(name);
     }

@@ -99,7 +99,7 @@ final class ChangeReader {
 
     private FollowResult readChanges(int maxBytes) {
         DotSet position = position();
-        RetirementHistory history = replica.repair().retirementHistory();
+        RetirementHistory history = historySince(position);
         Optional<DotSet> unretired = history.unretired(seen, position);
         boolean predatesRetirement = position.retiredThrough() < seen.retiredThrough();
         if (unretired.isEmpty()
@@ -144,14 +144,18 @@ final class ChangeReader {
         return position;
     }
 
+    /** Reads the stored history only if actors were retired after the set's mark. */
+    private RetirementHistory historySince(DotSet followed) {
+        return followed.retiredThrough() < seen.retiredThrough()
+                ? replica.repair().retirementHistory()
+                : RetirementHistory.NONE;
+    }
+
     /** A retirement number covers every dot of its actors, so it would hide that a write in the floor was lost. */
     private boolean mayFloorBeLost() {
         return !sameSource
                 && !query.floor().isEmpty()
-                && replica.repair()
-                        .retirementHistory()
-                        .unretired(seen, query.floor())
-                        .isEmpty();
+                && historySince(query.floor()).unretired(seen, query.floor()).isEmpty();
     }
 
     /**

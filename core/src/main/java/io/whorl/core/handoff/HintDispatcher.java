@@ -148,6 +148,11 @@ public final class HintDispatcher {
         targets.values().forEach(target -> target.onRejected(rejection));
     }
 
+    /** Forgets a former member, unless hints for it are still being delivered. */
+    public void forget(NodeId target) {
+        targets.computeIfPresent(target, (same, handoff) -> handoff.phase == HandoffPhase.IDLE ? null : handoff);
+    }
+
     private HandoffTarget target(NodeId target) {
         return targets.computeIfAbsent(target, HandoffTarget::new);
     }

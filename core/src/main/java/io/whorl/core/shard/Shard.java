@@ -502,6 +502,7 @@ public final class Shard {
         disconnectedPeers.remove(peer);
         context.roles().forget(peer);
         antiEntropy.forget(peer);
+        handover.forget(peer);
     }
 
     private void forgetSender(long incarnation) {

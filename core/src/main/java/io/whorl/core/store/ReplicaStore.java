@@ -64,7 +64,10 @@ public final class ReplicaStore {
     /** Whether the expiry index may have entries. */
     private boolean hasExpiries;
 
-    private RetirementHistory retirementHistory = RetirementHistory.NONE;
+    /** Null if the stored history says the same. Only a follower that is behind a retirement needs it. */
+    private RetirementHistory retirementHistory;
+
+    private long expiredRetirement;
     private DotSet seen = DotSet.empty();
     private DotSet durable = DotSet.empty();
     private RetirementMark retirement = RetirementMark.NONE;
@@ -228,7 +231,7 @@ public final class ReplicaStore {
         retirement = RetirementMark.recover(id, storage);
         DotSet recovered = log.recover();
         if (retirement.retired() > 0) {
-            retirementHistory = RetirementHistory.recover(id, storage);
+
             recovered = recovered.join(DotSet.ofRetired(retirement.retired(), records.retiredActors()));
         }
         if (requireSeenSet && recovered.isEmpty() && usedMarkStored) {
@@ -255,7 +258,7 @@ public final class ReplicaStore {
         if (ledger != null) {
             ledger.reset();
         }
-        retirementHistory = RetirementHistory.NONE;
+        retirementHistory = null;
         return healthTracker.quarantine(cause);
     }
 
@@ -343,12 +346,12 @@ public final class ReplicaStore {
     }
 
     public RetirementHistory retirementHistory() {
-        return retirementHistory;
+        return retirementHistory == null ? RetirementHistory.recover(id, storage) : retirementHistory;
     }
 
     /** Lets the history drop the retirements up to the given number. */
     public void forgetRetirements(long number) {
-        retirementHistory = retirementHistory.withoutUpTo(number);
+        expiredRetirement = number;
     }
 
     /** Returns null unless a bug is planted. */
@@ -528,12 +531,13 @@ public final class ReplicaStore {
             WriteBatch batch = new WriteBatch();
             DotSet after = seen.join(DotSet.ofRetired(number, retired));
             RetirementMark next = applyRetirement(after, batch);
-            RetirementHistory history = retirementHistory.with(seen, ownContexts, number, retired);
+            RetirementHistory history =
+                    retirementHistory().with(seen, ownContexts, number, retired).withoutUpTo(expiredRetirement);
             history.write(id, batch);
             // Do not restrip here: a full disk accepts this batch, but no records.
             apply(batch, after);
             retirement = next;
-            retirementHistory = history;
+            retirementHistory = history.hasCursors() ? history : null;
         }
         lockFreeReader.publish();
     }

@@ -33,7 +33,7 @@ import java.util.function.Predicate;
  * <p>Immutable. A history that is unreadable or out of date costs followers a listing, and nothing else.
  */
 public final class RetirementHistory {
-    static final RetirementHistory NONE = new RetirementHistory(0, 0, List.of());
+    public static final RetirementHistory NONE = new RetirementHistory(0, 0, List.of());
 
     private static final int MIN_RETIREMENTS = 4;
     private static final int MAX_RETIREMENTS = 1_024;
@@ -110,6 +110,11 @@ public final class RetirementHistory {
     public boolean hidesContexts(DotSet position, long contextCursor) {
         return retirements.stream()
                 .anyMatch(next -> next.number > position.retiredThrough() && next.contextCursor > contextCursor);
+    }
+
+    /** Returns true if the history has cursors, which are not stored. */
+    boolean hasCursors() {
+        return hidesContexts(DotSet.empty(), 0);
     }
 
     void write(ReplicaId replica, WriteBatch batch) {
