@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Proposes the next steps of this node's slot moves. It collects the steps that the lanes have completed, so that many
  * share one epoch ({@link MoveWaves}), and repeats the proposal until the newest cluster state contains them. Only one change is in flight
- * at a time.
+ * at a time, except for aborts.
  */
 final class MoveProposer implements MoveReports {
     private static final Logger LOG = LoggerFactory.getLogger(MoveProposer.class);
@@ -177,7 +177,34 @@ final class MoveProposer implements MoveReports {
                     onProposalEnded(delay * (SECOND / 1_000) * (4 + random.nextInt(4)) / 4);
                 }
             });
+            if (change instanceof ClusterChange.AbortMove) {
+                proposeOtherAborts(state);
+            }
         });
+    }
+
+    /** Writes may fail until a move is aborted, so all aborts go to the voters at once, and share their epochs. */
+    private void proposeOtherAborts(ClusterState state) {
+        List<ClusterChange> aborts = proposed.stream()
+                .filter(ClusterChange.AbortMove.class::isInstance)
+                .toList();
+        proposed.removeAll(aborts);
+        for (ClusterChange abort : aborts) {
+            if (state.after(abort).verdict() == ClusterChange.APPLIED) {
+                cluster.membership().change(abort, TIMEOUT_NANOS, new Callback<>() {
+                    @Override
+                    public void onSuccess(ClusterState newState) {
+                        LOG.debug("Node {}: {} was applied", context.id(), abort);
+                    }
+
+                    @Override
+                    public void onFailure(Failure failure) {
+                        // The lane repeats its proposal.
+                        LOG.debug("Node {}: {} was not applied: {}", context.id(), abort, failure.detail());
+                    }
+                });
+            }
+        }
     }
 
     private void onProposalEnded(long delay) {

@@ -77,6 +77,11 @@ final class JoinHandler {
             reject(from, removedMessage(state, joiner));
             return;
         }
+        Optional<String> missingZone = MissingZoneCheck.objectionTo(joiner.zone(), state);
+        if (missingZone.isPresent()) {
+            reject(from, missingZone.get());
+            return;
+        }
         Optional<NodeId> sameAddress = memberAt(state, joiner.address());
         if (sameAddress.filter(context::isConnected).isPresent()) {
             context.send(

@@ -16,7 +16,6 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.spi.StorageFailure;
-import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.layout.ReplicaHealth;
 import java.util.ArrayList;
@@ -36,11 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class SlotMover {
     private static final Logger LOG = LoggerFactory.getLogger(SlotMover.class);
     private static final long TICK_NANOS = 50_000_000L;
-    /**
-     * A move's driver gets this many times longer to come back than an outgoing owner, whose data other replicas can
-     * supply.
-     */
-    private static final int DRIVER_TIMEOUT_FACTOR = 2;
 
     private final ReplicaContext shard;
     private final PlantedBugs bugs;
@@ -51,7 +45,7 @@ public final class SlotMover {
     private final long excludeAfter;
     private final Map<Integer, DrivenMove> driven = new TreeMap<>();
     private final Map<Integer, FormerReplicaCleanup> cleanups = new TreeMap<>();
-    private final Map<Integer, NodeOutage> outages = new TreeMap<>();
+    private final StalledMoves stalledMoves;
     private boolean first = true;
     private boolean ticking;
 
@@ -90,6 +84,7 @@ public final class SlotMover {
         this.scrubber = new Scrubber(shard, services.replicas());
         this.lanePartitions = lanePartitions;
         this.excludeAfter = excludeAfter;
+        this.stalledMoves = new StalledMoves(shard, services.reports(), lanePartitions, excludeAfter);
     }
 
     /** Called when the lane has adopted a newer cluster state and opened its replicas accordingly. */
@@ -140,7 +135,7 @@ public final class SlotMover {
     }
 
     private void tick() {
-        boolean active = !driven.isEmpty() || !cleanups.isEmpty() || isWatching();
+        boolean active = !driven.isEmpty() || !cleanups.isEmpty() || stalledMoves.isWatching();
         if (active && !ticking) {
             ticking = true;
             shard.schedule(TICK_NANOS, () -> {
@@ -155,7 +150,7 @@ public final class SlotMover {
     private void step() {
         new ArrayList<>(driven.values()).forEach(task -> attempt(task::step));
         new ArrayList<>(cleanups.values()).forEach(task -> attempt(task::step));
-        abortStalledMoves();
+        stalledMoves.abortOverdue();
     }
 
     /** Runs a step. If the disk is full, the step is retried at the next tick and does not block the others. */
@@ -164,70 +159,6 @@ public final class SlotMover {
                 step,
                 failure -> LOG.debug("Node {} has no disk space to continue a move", shard.self(), failure.cause()));
     }
-
-    /** Returns true if this node watches a move that another node has to drive. */
-    private boolean isWatching() {
-        return shard.state().layout().moves().stream().anyMatch(this::mayWatch);
-    }
-
-    private boolean mayWatch(Move move) {
-        return lanePartitions.test(move.partition())
-                && awaited(move).filter(node -> !node.equals(shard.self())).isPresent()
-                && watchers(move).contains(shard.self());
-    }
-
-    /**
-     * Returns the node that a move cannot end without. While that node is down, the slots accept no write, or one
-     * acknowledgement fewer. Empty if the move cannot be aborted, so that it has to be finished or the node removed.
-     */
-    private static Optional<NodeId> awaited(Move move) {
-        return switch (move.phase()) {
-            case COPYING, ADDING -> move.incoming();
-            case REMOVING -> move.outgoing();
-            case EXCLUDED, REMOVING_LOST -> Optional.empty();
-        };
-    }
-
-    /** Returns the nodes that can abort a stalled move. The first reachable one does so. */
-    private List<NodeId> watchers(Move move) {
-        return move.phase() == MovePhase.COPYING
-                ? move.outgoing().map(List::of).orElseThrow()
-                : shard.state().ring().preferenceList(move.partition());
-    }
-
-    private boolean isFirstWatcher(Move move, NodeId awaited) {
-        return watchers(move).stream()
-                .filter(node -> !node.equals(awaited) && shard.isReachable(node))
-                .findFirst()
-                .filter(shard.self()::equals)
-                .isPresent();
-    }
-
-    /**
-     * Aborts moves whose awaited node stays unreachable. Until then, writes have to succeed without that slot, or fail.
-     */
-    private void abortStalledMoves() {
-        long now = shard.now();
-        for (Move move : shard.state().layout().moves()) {
-            if (!mayWatch(move)) {
-                continue;
-            }
-            NodeId awaited = awaited(move).orElseThrow();
-            NodeOutage existing = outages.get(move.partition());
-            if (shard.isReachable(awaited)) {
-                outages.remove(move.partition());
-            } else if (existing == null || existing.begun != move.startEpoch()) {
-                outages.put(move.partition(), new NodeOutage(move.startEpoch(), now));
-            } else if (now - existing.since >= DRIVER_TIMEOUT_FACTOR * excludeAfter && isFirstWatcher(move, awaited)) {
-                services.reports()
-                        .propose(new ClusterChange.AbortMove(
-                                new ClusterChange.MoveId(move.partition(), move.startEpoch())));
-            }
-        }
-    }
-
-    /** Since when the awaited node has been unreachable, for the move that began in the given epoch. */
-    private record NodeOutage(long begun, long since) {}
 
     /** Handles another node's query or response about one of this lane's partitions. */
     public void onMessage(NodeId from, long incarnation, MoveMessage message) {

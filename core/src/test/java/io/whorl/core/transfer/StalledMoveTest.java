@@ -34,6 +34,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests moves that wait for nodes which stay down, or come back with less data. */
 class StalledMoveTest {
@@ -106,6 +108,51 @@ class StalledMoveTest {
         lost.start();
         world.until(() -> state(nodes.get(0)).layout().resizes().isEmpty()
                 && state(nodes.get(0)).layout().moves().isEmpty());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 3, 2", "2, 3, 2", "3, 3, 3", "3, 1, 1"})
+    void writes_that_need_a_joining_node_continue_soon_after_it_dies(int members, int replicas, int writeQuorum) {
+        WorldNode joiner = killWhileJoining(
+                members,
+                BucketOptions.builder()
+                        .replicas(replicas)
+                        .writeQuorum(writeQuorum)
+                        .quorums(Quorums.STRICT)
+                        .build());
+        WorldNode first = nodes.get(0);
+        List<String> keys = IntStream.range(0, state(first).ring().partitions())
+                .mapToObj(this::keyOf)
+                .toList();
+        keys.forEach(key -> assertThat(first.put(bucket, key, "v").failure).isNull());
+
+        world.loses = message -> false;
+        joiner.start();
+        world.until(() -> state(first).layout().target().isEmpty()
+                && state(first).layout().moves().isEmpty());
+        world.run(1_000);
+        keys.forEach(key -> assertThat(joiner.values(bucket, key, 1)).containsExactly("v"));
+    }
+
+    @Test
+    void a_joining_node_that_no_write_needs_gets_time_to_restart() {
+        killWhileJoining(3, strict(3));
+        world.run(20_000);
+        assertThat(state(nodes.get(0)).layout().moves()).isNotEmpty();
+    }
+
+    /** Uses the default timers, and returns a second after the node has died. */
+    private WorldNode killWhileJoining(int members, BucketOptions options) {
+        nodes = world.cluster(members);
+        bucket = nodes.get(0).bucket("b", options);
+        world.loses = message -> message.is(MoveMessage.class);
+        WorldNode joiner = world.node(members);
+        joiner.contacts(nodes.get(0), joiner).start();
+        world.until(() -> !state(nodes.get(0)).layout().moves().isEmpty());
+        world.run(1_000);
+        joiner.kill();
+        world.run(1_000);
+        return joiner;
     }
 
     @Test

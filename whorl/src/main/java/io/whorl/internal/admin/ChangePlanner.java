@@ -8,6 +8,7 @@ import io.whorl.api.DataLoss;
 import io.whorl.api.NodeShare;
 import io.whorl.api.PlannedMove;
 import io.whorl.api.ZoneViolation;
+import io.whorl.core.membership.MissingZoneCheck;
 import io.whorl.core.node.NodeMonitor;
 import io.whorl.core.placement.Placement;
 import io.whorl.core.ring.Address;
@@ -52,6 +53,9 @@ public final class ChangePlanner {
     public ClusterPlan join(String zone, int weight) {
         NodeId joiner = new NodeId(random.nextIdentity());
         Member member = new Member(joiner, PLACEHOLDER_ADDRESS, zone, weight, Member.MembershipStatus.ACTIVE);
+        MissingZoneCheck.objectionTo(zone, changes.newestState()).ifPresent(reason -> {
+            throw new ChangeRefusedException(reason);
+        });
         return plan(new ClusterChange.Admit(member, Optional.empty()));
     }
 
