@@ -1,6 +1,8 @@
 package io.whorl.core.handoff;
 
 import io.whorl.api.NodeEvent;
+import io.whorl.core.congestion.TransferWindow;
+import io.whorl.core.congestion.TransferWindow.WindowShare;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
@@ -29,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers the hints of one lane to their targets when these become reachable, at the rate that each target grants. It
- * sends nothing and keeps no timer while there are no hints.
+ * Delivers the hints of one lane to their targets when these become reachable, at the rate that each target grants and
+ * that the link allows ({@link TransferWindow}). It sends nothing and keeps no timer while there are no hints.
  *
  * <p>Each target is served independently, in passes over its hints in the order of replica and key. Only one batch, for
  * one replica, is in flight per target:
@@ -60,6 +62,7 @@ import org.slf4j.LoggerFactory;
 public final class HintDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(HintDispatcher.class);
     private static final int MAX_BATCH_BYTES = 4 << 20;
+    private static final int MIN_WINDOW_BYTES = 8 << 10;
     private static final int TIMEOUT_IN_INTERVALS = 4;
     private static final int MAX_BACKOFF_DOUBLINGS = 4;
     private static final int MAX_LATE_BATCHES = 8;
@@ -179,6 +182,10 @@ public final class HintDispatcher {
         /** Batches that have timed out, and whose response may still arrive. */
         private final Map<Long, SentBatch> late = new LinkedHashMap<>();
 
+        private final TransferWindow window = new TransferWindow(MIN_WINDOW_BYTES);
+        /** The share of the batch that is on its way to another node, or null. */
+        private WindowShare share;
+
         private HandoffPhase phase = HandoffPhase.IDLE;
         /** The timer that ends the current phase, or null before the first phase. */
         private Lane.Timer timer;
@@ -226,6 +233,7 @@ public final class HintDispatcher {
         /** Starts a new pass immediately, because the target is back. */
         void onTargetReturned() {
             late.clear();
+            window.restart();
             inFlightBatch = null;
             failures = 0;
             grant = options.batchBytes();
@@ -238,6 +246,10 @@ public final class HintDispatcher {
         void onAcknowledged(HintMessage.HandoffResponse response) {
             SentBatch sent = findBatch(response.request());
             if (sent != null) {
+                if (sent == inFlightBatch && share != null) {
+                    window.complete(share, share.bytes(), shard.now());
+                    share = null;
+                }
                 onDelivered(sent.acknowledgedBy(response), sent == inFlightBatch);
             }
         }
@@ -275,7 +287,7 @@ public final class HintDispatcher {
                 if (after == null) {
                     nextReplica();
                 }
-                stepAfter(Math.max(0, Math.min(sent.pause(), options.interval())));
+                stepAfter(Math.max(window.pauseNanos(shard.now()), Math.min(sent.pause(), options.interval())));
             }
         }
 
@@ -319,6 +331,7 @@ public final class HintDispatcher {
         }
 
         private void sendNext() {
+            window.restartIfIdle(shard.now());
             if (!inPass) {
                 inPass = true;
                 nextReplica();
@@ -326,7 +339,8 @@ public final class HintDispatcher {
             while (replica != null) {
                 List<NodeId> to = recipients(replica);
                 if (!to.isEmpty() && to.stream().allMatch(this::isAvailable)) {
-                    StoredHints.HintBatch batch = hints.stored().batch(target, replica, after, grant);
+                    StoredHints.HintBatch batch =
+                            hints.stored().batch(target, replica, after, Math.min(grant, window.freeBytes()));
                     if (!batch.hints().isEmpty()) {
                         send(to, batch);
                         return;
@@ -383,7 +397,9 @@ public final class HintDispatcher {
 
         private void dispatch(SentBatch sent) {
             inFlightBatch = sent;
-            enter(HandoffPhase.SENDING, TIMEOUT_IN_INTERVALS * options.interval(), () -> onTimeout(sent));
+            long timeout =
+                    TIMEOUT_IN_INTERVALS * options.interval() + TransferWindow.slowestTransferNanos(sent.bytes());
+            enter(HandoffPhase.SENDING, timeout, () -> onTimeout(sent));
             NodeId to = sent.recipients().get(0);
             boolean inFlight = to.equals(shard.self()) ? mergeLocally(sent) : handOver(sent, to);
             if (!inFlight && inFlightBatch == sent) {
@@ -397,6 +413,7 @@ public final class HintDispatcher {
         }
 
         private boolean handOver(SentBatch sent, NodeId to) {
+            share = window.reserve(sent.bytes(), shard.now());
             Optional<BucketDefinition> bucket =
                     shard.state().bucket(sent.replica().bucket());
             return bucket.isPresent()
@@ -431,6 +448,7 @@ public final class HintDispatcher {
         private void onTimeout(SentBatch sent) {
             shard.meters().add(Counter.HINT_BATCHES_FAILED);
             inFlightBatch = null;
+            window.restart();
             late.put(sent.request(), sent);
             if (late.size() > MAX_LATE_BATCHES) {
                 late.remove(late.keySet().iterator().next());
@@ -473,10 +491,14 @@ public final class HintDispatcher {
             enter(HandoffPhase.PAUSING, delay, this::step);
         }
 
-        /** Enters a phase, and replaces the previous phase's timer. */
+        /** Enters a phase, and ends the previous phase's timer and its share of the window. */
         private void enter(HandoffPhase next, long delay, Runnable onTimer) {
             if (timer != null) {
                 timer.cancel();
+            }
+            if (share != null) {
+                window.cancel(share);
+                share = null;
             }
             phase = next;
             timer = shard.schedule(delay, onTimer);
@@ -514,6 +536,10 @@ public final class HintDispatcher {
             Map<Long, byte[]> keys = new LinkedHashMap<>();
             batch.hints().forEach(hint -> keys.put(hint.version(), hint.key()));
             return new SentBatch(request, replica, changed, to, batch, keys, Integer.MAX_VALUE, 0);
+        }
+
+        long bytes() {
+            return new HintMessage.HandoffRequest(request, replica, 0, batch.hints()).bytes();
         }
 
         /** Returns this batch, addressed to the next recipient. */

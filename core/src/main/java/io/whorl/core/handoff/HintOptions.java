@@ -6,7 +6,8 @@ package io.whorl.core.handoff;
  * @param bytesPerTarget the maximum bytes of keys and hints for one target; default 256 MiB
  * @param bytes the maximum bytes for all targets together; default 1 GiB
  * @param interval the nanoseconds before a failed delivery is retried, plus up to 25% jitter. It doubles with each
- *     consecutive failure, up to a factor of 16. A batch times out after four intervals; default 1 s
+ *     consecutive failure, up to a factor of 16. A batch times out after four intervals, and a large one
+ *     later; default 1 s
  * @param delay the nanoseconds between storing a hint for a reachable target and sending it; default 100 ms
  * @param batchBytes the approximate maximum size of a batch for an idle receiver; default 256 KiB
  */

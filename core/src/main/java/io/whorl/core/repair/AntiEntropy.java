@@ -39,6 +39,7 @@ public final class AntiEntropy {
     private final RepairResponder responder;
     private final SweepScheduler sweeps;
     private final CatchUpLimiter permits;
+    private final OtherSources otherSources;
     private final RepairRateLimiter receiveLimiter;
     private final RepairThrottle throttle;
     private final Map<ReplicaId, LocalReplica> replicas = new TreeMap<>();
@@ -57,6 +58,10 @@ public final class AntiEntropy {
         this.requestIds = requestIds;
         this.settings = settings;
         this.permits = new CatchUpLimiter(shard::execute);
+        this.otherSources = new OtherSources(
+                shard,
+                id -> exchanges.get(id).values(),
+                exchange -> peerRepair(exchange.peer()).pullNow(exchange));
         this.receiveLimiter = new RepairRateLimiter(settings.bytesPerSecond(), settings.batchBytes());
         this.throttle = new RepairThrottle(
                 shard.lane(), () -> shard.commits().served(), shard::requestsInFlight, settings.batchBytes());
@@ -213,36 +218,7 @@ public final class AntiEntropy {
         return peerRepairs.computeIfAbsent(
                 peer,
                 peerId -> new PeerRepair(
-                        peerId,
-                        shard,
-                        requestIds,
-                        settings,
-                        permits,
-                        receiveLimiter,
-                        throttle,
-                        this::leaveToNearSource));
-    }
-
-    /**
-     * Returns true if a large transfer from another zone should wait, because a source in this node's zone has at least
-     * half as much to send. That source is then pulled from. A stream that has begun is finished.
-     */
-    private boolean leaveToNearSource(RepairExchange far) {
-        String zone = shard.state().zoneOf(shard.self());
-        if (zone.equals(shard.state().zoneOf(far.peer())) || far.receiver().isOpen()) {
-            return false;
-        }
-        RepairExchange near = exchanges.get(far.replica().id()).values().stream()
-                .filter(other -> other.isSource() && zone.equals(shard.state().zoneOf(other.peer())))
-                .filter(other ->
-                        shard.isReachable(other.peer()) && 2 * other.dotsBehind() >= Math.max(1, far.dotsBehind()))
-                .findFirst()
-                .orElse(null);
-        boolean waits = far.waitsFor(near, shard.now());
-        if (waits) {
-            peerRepair(near.peer()).pullNow(near);
-        }
-        return waits;
+                        peerId, shard, requestIds, settings, permits, receiveLimiter, throttle, otherSources));
     }
 
     /**
@@ -462,6 +438,7 @@ public final class AntiEntropy {
 
     /** Handles the acknowledgement of a push. */
     public void onResponse(NodeId from, RepairMessage.PushResponse response) {
+        peerRepair(from).onAnswered(response.request());
         RepairExchange exchange = exchange(response.replica(), from);
         if (exchange != null) {
             peerRepair(from).onPushAcknowledged(exchange, response.request());
@@ -471,6 +448,7 @@ public final class AntiEntropy {
     /** Handles the response to a pull or stream request, or the rejection of a request. */
     public void onResponse(NodeId from, ReplicaMessage response) {
         recordMessage(from);
+        peerRepair(from).onAnswered(response.request());
         RepairExchange exchange = exchange(response.replica(), from);
         if (exchange == null || !exchange.local().isRepairable()) {
             return;

@@ -78,10 +78,14 @@ final class CatchUpTracker {
         behind = true;
     }
 
-    /** Called when the peer has nothing more to send. */
-    void markCaughtUp(Replica replica, ReplicaContext shard) {
+    /**
+     * Called when the peer has nothing more to send.
+     *
+     * @param asOf the time for which that holds, by the lane's clock
+     */
+    void markCaughtUp(Replica replica, ReplicaContext shard, long asOf) {
         caughtUp = true;
-        caughtUpAt = shard.now();
+        caughtUpAt = asOf;
         verifying = false;
         pullEvenIfEqual = false;
         if (behind) {

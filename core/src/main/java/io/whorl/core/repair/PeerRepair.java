@@ -12,15 +12,15 @@ import io.whorl.core.ring.ReplicaId;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 
 /**
- * The repair traffic from one lane to one peer: one summary of changes per round, and a bounded number of requests in
- * flight. A round examines every exchange, but a response only starts the next queued one, so the cost of catching up
+ * The repair traffic from one lane to one peer: one summary of changes per round, and as many requests in flight as the
+ * {@link RepairWindow} admits. A round examines every exchange, but a response only starts the next queued one, so the cost of catching up
  * is proportional to the number of requests.
  */
 final class PeerRepair {
@@ -35,13 +35,17 @@ final class PeerRepair {
     private final CatchUpLimiter permits;
     private final RepairRateLimiter limiter;
     private final RepairThrottle throttle;
-    private final Predicate<RepairExchange> leftToNearSource;
+    private final OtherSources otherSources;
+    private final RepairWindow window = new RepairWindow();
     private final SummaryExchange summaries;
     private final Map<ReplicaId, RepairExchange> exchanges = new TreeMap<>();
     private final Deque<RepairExchange> due = new ArrayDeque<>();
     private final Set<RepairExchange> open = new LinkedHashSet<>();
     /** The exchanges that may have work because the slots have changed. */
     private final Set<RepairExchange> changed = new LinkedHashSet<>();
+
+    /** The highest id of a request to which the peer has responded. */
+    private long newestAnswered;
 
     private long incarnation;
     private boolean everConnected;
@@ -58,8 +62,8 @@ final class PeerRepair {
             CatchUpLimiter permits,
             RepairRateLimiter limiter,
             RepairThrottle throttle,
-            Predicate<RepairExchange> leftToNearSource) {
-        this.leftToNearSource = leftToNearSource;
+            OtherSources otherSources) {
+        this.otherSources = otherSources;
         this.peer = peer;
         this.shard = shard;
         this.bugs = shard.bugs();
@@ -77,9 +81,7 @@ final class PeerRepair {
     void resetReplica(ReplicaId replica) {
         RepairExchange exchange = exchanges.get(replica);
         if (exchange != null) {
-            if (open.remove(exchange) && exchange.isRequestInFlight()) {
-                limiter.spend(-settings.batchBytes());
-            }
+            forgetRequest(exchange);
             exchange.reset(false);
             exchange.verify(true);
             permits.release(replica, peer);
@@ -108,7 +110,7 @@ final class PeerRepair {
     /** Drops the exchange of a replica that has become idle. The replica remains shared. */
     void makeIdle(RepairExchange exchange) {
         exchanges.remove(exchange.replica().id());
-        due.remove(exchange);
+        due.removeIf(exchange::equals);
         changed.remove(exchange);
         summaries.makeIdle(exchange);
     }
@@ -127,11 +129,9 @@ final class PeerRepair {
     void remove(RepairExchange exchange, boolean keepsReplica) {
         ReplicaId id = exchange.replica().id();
         exchanges.remove(id);
-        due.remove(exchange);
+        due.removeIf(exchange::equals);
         changed.remove(exchange);
-        if (open.remove(exchange) && exchange.isRequestInFlight()) {
-            limiter.spend(-settings.batchBytes());
-        }
+        forgetRequest(exchange);
         if (keepsReplica) {
             exchange.receiver().abandon();
         } else {
@@ -139,6 +139,13 @@ final class PeerRepair {
         }
         permits.release(id, peer);
         summaries.remove(id);
+    }
+
+    private void forgetRequest(RepairExchange exchange) {
+        if (open.remove(exchange) && exchange.isRequestInFlight()) {
+            limiter.spend(-settings.batchBytes());
+        }
+        window.cancel(exchange);
     }
 
     /** Sends the summary for a replica again, because the peer may have discarded it. */
@@ -210,6 +217,7 @@ final class PeerRepair {
                 open.stream().filter(RepairExchange::isRequestInFlight).count();
         limiter.spend(-unanswered * settings.batchBytes());
         open.clear();
+        window.restart();
     }
 
     private void count(boolean condition, Counter counter) {
@@ -222,6 +230,8 @@ final class PeerRepair {
 
     /** Sends all due summaries and requests. Returns true if there is work, or a response is outstanding. */
     boolean runRound() {
+        // Exchanges keep their places in the queue, or a narrow link would serve only the first replicas.
+        Set<RepairExchange> queued = new LinkedHashSet<>(due);
         due.clear();
         changed.clear();
         long now = shard.now();
@@ -239,13 +249,18 @@ final class PeerRepair {
             exchange.checkForMissing(immediately);
             exchange.endRound();
             if (exchange.isDue()) {
-                due.add(exchange);
+                queued.add(exchange);
             }
             busy = busy || exchange.isBusy();
         }
+        due.addAll(queued);
+        open.stream()
+                .filter(exchange -> exchange.needsProbe(now, newestAnswered))
+                .findFirst()
+                .ifPresent(exchange -> exchange.sendProbe(shard, requestIds.getAsLong()));
         sendDueRequests();
-        if (shard.hasSpace()) {
-            // The requests that remain due are waiting for a rate limit, a pause or the limit on requests in flight.
+        if (shard.hasSpace() && open.stream().noneMatch(exchange -> exchange.isOverdue(now))) {
+            // The requests that remain due are waiting for a rate limit, a pause or room in the window.
             due.forEach(exchange -> exchange.receiver().onThrottled(now));
         }
         return busy;
@@ -257,12 +272,13 @@ final class PeerRepair {
 
     private void expire(RepairExchange exchange, long now) {
         boolean streaming = exchange.receiver().isOpen();
-        exchange.expire(now);
+        exchange.expire(now, newestAnswered);
         count(streaming && !exchange.receiver().isOpen(), Counter.STREAMS_RESTARTED);
         if (!exchange.isOpen() && open.remove(exchange)) {
+            window.cancel(exchange);
             limiter.spend(-settings.batchBytes());
         }
-        if (!exchange.receiver().isOpen() && !exchange.isOpen()) {
+        if (!exchange.receiver().isOpen() && (!exchange.isOpen() || exchange.isOverdue(now))) {
             permits.release(exchange.replica().id(), peer);
         }
     }
@@ -282,7 +298,14 @@ final class PeerRepair {
 
     /** Handles the peer's response to a summary. */
     void onResponse(long epoch, RepairMessage.SummaryResponse response) {
+        onAnswered(response.request());
+        summaries.nanosSinceSent(response.request()).ifPresent(window::onRoundTrip);
         summaries.onResponse(epoch, response);
+    }
+
+    /** Records that the peer has responded to a request, whether or not an exchange still waits for that. */
+    void onAnswered(long requestId) {
+        newestAnswered = Math.max(newestAnswered, requestId);
     }
 
     // ---- requests
@@ -294,25 +317,28 @@ final class PeerRepair {
         }
         while (open.size() < MAX_IN_FLIGHT && !due.isEmpty()) {
             RepairExchange exchange = due.poll();
-            if (!exchange.isDue()) {
+            if (!exchange.isDue() || otherSources.leaveToRunningPull(exchange)) {
                 continue;
             }
-            if (!limiter.hasCapacity(now)) {
+            long delay = limiter.hasCapacity(now) ? window.pauseNanos(now) : limiter.delayNanos();
+            int maxBytes = window.allowance(exchange, now);
+            if (delay > 0 || maxBytes == 0) {
                 due.addFirst(exchange);
-                scheduleRetry();
+                scheduleRetry(delay);
                 return;
             }
             boolean permitted = !exchange.isCatchingUp()
                     || tryAcquirePermit(exchange.replica().id());
-            if (permitted && exchange.sendNextRequest(shard, requestIds.getAsLong())) {
+            if (permitted && exchange.sendNextRequest(shard, requestIds.getAsLong(), maxBytes)) {
                 open.add(exchange);
+                window.onSent(exchange, now);
                 limiter.spend(settings.batchBytes());
             }
         }
     }
 
     private boolean tryAcquirePermit(ReplicaId id) {
-        if (leftToNearSource.test(exchanges.get(id))) {
+        if (otherSources.leaveToNearSource(exchanges.get(id))) {
             permits.release(id, peer);
             return false;
         }
@@ -328,14 +354,24 @@ final class PeerRepair {
         }
     }
 
-    private void scheduleRetry() {
-        if (!retryScheduled) {
+    /** Without a delay, the next response continues with the queue. */
+    private void scheduleRetry(long delayNanos) {
+        if (delayNanos > 0 && !retryScheduled) {
             retryScheduled = true;
-            shard.schedule(limiter.delayNanos(), () -> {
+            shard.schedule(delayNanos, () -> {
                 retryScheduled = false;
                 sendDueRequests();
             });
         }
+    }
+
+    private boolean tryReceive(RepairExchange exchange, long requestId, List<ReplicaMessage.KeyedRecord> entries) {
+        long bytes = RecordSizes.of(entries);
+        boolean matches = tryComplete(exchange, requestId, bytes);
+        if (matches) {
+            window.onResponse(exchange, bytes, entries.size(), shard.now());
+        }
+        return matches;
     }
 
     private boolean tryComplete(RepairExchange exchange, long requestId, long bytes) {
@@ -366,7 +402,7 @@ final class PeerRepair {
     }
 
     void onResponse(RepairExchange exchange, ReplicaMessage.PullResponse response) {
-        if (tryComplete(exchange, response.request(), RecordSizes.of(response.entries()))) {
+        if (tryReceive(exchange, response.request(), response.entries())) {
             ReplicaId id = response.replica();
             long startedAt = shard.now();
             boolean needsStream = exchange.onPullResponse(shard, response);
@@ -376,17 +412,19 @@ final class PeerRepair {
                 exchange.startStream(response.offersStream(), shard.now());
             }
             continueWith(exchange);
+            otherSources.onPullEnded(exchange);
         }
     }
 
     void onResponse(RepairExchange exchange, ReplicaMessage.StreamResponse response) {
-        if (!tryComplete(exchange, response.request(), RecordSizes.of(response.entries()))
+        if (!tryReceive(exchange, response.request(), response.entries())
                 || !exchange.receiver().isOpen()) {
             return;
         }
         if (exchange.receiver().acceptPage(response)) {
             open.add(exchange);
             mergePage(exchange, response);
+            sendDueRequests();
         } else {
             abandonStream(exchange);
             continueWith(exchange);
@@ -413,6 +451,7 @@ final class PeerRepair {
 
     void onPushAcknowledged(RepairExchange exchange, long requestId) {
         if (tryComplete(exchange, requestId, 0)) {
+            window.onResponse(exchange, exchange.requestBytes(), 0, shard.now());
             exchange.onPushAcknowledged();
             continueWith(exchange);
         }
@@ -422,7 +461,9 @@ final class PeerRepair {
         if (!tryComplete(exchange, rejection.request(), 0)) {
             return;
         }
+        window.cancel(exchange);
         exchange.onRejected();
+        otherSources.onPullEnded(exchange);
         if (rejection.reason() == RejectionReason.OVERLOADED) {
             backOff(exchange);
             exchange.receiver().onThrottled(shard.now());

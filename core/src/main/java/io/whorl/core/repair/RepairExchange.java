@@ -2,6 +2,7 @@ package io.whorl.core.repair;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.congestion.TransferWindow;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
@@ -36,7 +37,7 @@ import java.util.List;
  * PUSHING     sends records that the peer would never pull
  *     the peer has merged them                                     → IDLE
  * in any phase
- *     rejection, timeout or lost connection                        → IDLE; retried in a later round
+ *     rejection, lost message or lost connection                   → IDLE; retried in a later round
  * </pre>
  *
  * <p>This is safe because a response has records and a seen-set from one instant, a dot is marked as seen only with the
@@ -48,6 +49,9 @@ final class RepairExchange {
 
     /** The number of missing dots above which a pull counts as a large transfer. */
     private static final long MAX_DOTS_OF_SMALL_PULL = 64;
+
+    /** Stands for the number of records of a stream or a push, which is not known in advance. */
+    private static final long MANY_RECORDS = 1 << 20;
 
     private enum ExchangePhase {
         IDLE,
@@ -78,9 +82,15 @@ final class RepairExchange {
     /** The id of the last request. */
     private long requestId;
 
+    /** The bytes of records that the last request has asked for, or has pushed. */
+    private long requestBytes;
+
+    /** Whether a request was lost since the last response. */
+    private boolean retrying;
+
     private boolean interrupted;
     private long sentAt;
-    /** What {@link #allowTransferOf} has added to the timeouts. */
+    /** What late responses have added to the timeouts. */
     private long transferNanos;
 
     private long pushedUpTo;
@@ -249,7 +259,7 @@ final class RepairExchange {
             summaryConfirmed = true;
             if (equal && !catchUp.mustPullEvenIfEqual()) {
                 catchUp.onResponse(shard.now());
-                catchUp.markCaughtUp(replica, shard);
+                catchUp.markCaughtUp(replica, shard, shard.now());
             }
         }
         pullWanted |= summaryConfirmed && catchUp.isVerifying();
@@ -306,13 +316,54 @@ final class RepairExchange {
      * transfer a large record could time out, and the record would never be repaired.
      */
     void allowTransferOf(long bytes) {
-        transferNanos = Math.max(transferNanos, RepairSettings.transferNanos(bytes));
+        transferNanos = Math.max(transferNanos, TransferWindow.slowestTransferNanos(bytes));
     }
 
-    /** Gives up a request or a stream that has timed out. */
-    void expire(long now) {
-        if (phase != ExchangePhase.IDLE && now - sentAt > settings.timeout() + transferNanos) {
+    /** Returns true if a request has been in flight for longer than its timeout. */
+    boolean isOverdue(long now) {
+        return isRequestInFlight() && now - sentAt > settings.timeout() + transferNanos;
+    }
+
+    /** Returns true if {@link #expire} will soon need to know whether the peer responds to a later request. */
+    boolean needsProbe(long now, long newestAnswered) {
+        return isRequestInFlight() && newestAnswered < requestId && now - sentAt > settings.timeout() / 2;
+    }
+
+    /** Sends a request without any effect, to which every version responds: a push of no records. */
+    void sendProbe(ReplicaContext shard, long id) {
+        shard.send(peer, new RepairMessage.Push(id, replica.id(), replica.fingerprint(), DotSet.empty(), List.of()));
+    }
+
+    /** Returns true if this exchange is about to receive records, which another source would send a second time. */
+    boolean isFetching(long now) {
+        return phase == ExchangePhase.PULLING && !retrying && !isOverdue(now) && hasMissingDots();
+    }
+
+    /** Returns true if the next request is a pull of records that are known to be missing. */
+    boolean wantsToFetch() {
+        return peerIsSource && !receiver.isOpen() && pullWanted && hasMissingDots();
+    }
+
+    /** Returns about how many records the next request would transfer if its size had no limit. */
+    long expectedRecords() {
+        return peerIsSource && !receiver.isOpen() && mayPull() ? Math.min(MANY_RECORDS, dotsBehind()) : MANY_RECORDS;
+    }
+
+    long requestBytes() {
+        return requestBytes;
+    }
+
+    /**
+     * Gives up a request that is lost, or a stream that has timed out. An overdue request counts as lost only once the peer
+     * has responded to a later one. Until then the response may be queued on a narrow link, and a repetition would queue
+     * the same records behind it.
+     *
+     * @param newestAnswered the highest id of a request to which the peer has responded
+     */
+    void expire(long now, long newestAnswered) {
+        if (isOverdue(now) && newestAnswered >= requestId) {
             phase = ExchangePhase.IDLE;
+            retrying = true;
         }
         if (receiver.hasTimedOut(now, settings.streamTimeout() + transferNanos)) {
             receiver.abandon();
@@ -349,16 +400,18 @@ final class RepairExchange {
                 && !(peerIsSource && hasMissingDots());
     }
 
-    /** Sends the most urgent request. Returns false if nothing was sent. */
-    boolean sendNextRequest(ReplicaContext shard, long id) {
+    /** Sends the most urgent request, for about {@code maxBytes} of records at most. Returns false if nothing was sent. */
+    boolean sendNextRequest(ReplicaContext shard, long id, int maxBytes) {
         if (peerIsSource && receiver.isOpen()) {
-            return stream(shard, id);
+            return stream(shard, id, maxBytes);
         }
-        return peerIsSource && mayPull() ? pull(shard, id) : push(shard, id);
+        return peerIsSource && mayPull() ? pull(shard, id, maxBytes) : push(shard, id, maxBytes);
     }
 
-    private boolean pull(ReplicaContext shard, long id) {
+    private boolean pull(ReplicaContext shard, long id, int maxBytes) {
         DotSet seen = replica.seen();
+        int bytes = Math.min(maxBytes, throttle.stepBytes());
+        requestBytes = bytes;
         catchUp.recordMissing(dotsBehind());
         shard.meters().add(Counter.REPAIR_PULLS);
         return send(
@@ -371,7 +424,7 @@ final class RepairExchange {
                         replica.fingerprint(),
                         seen,
                         replica.durable(),
-                        throttle.stepBytes(),
+                        bytes,
                         acceptsPartialStream()));
     }
 
@@ -383,11 +436,13 @@ final class RepairExchange {
         return !replica.repair().hasUnfinishedStream() && !PartialStreams.isFollowed(replica);
     }
 
-    private boolean stream(ReplicaContext shard, long id) {
+    private boolean stream(ReplicaContext shard, long id, int maxBytes) {
         if (interrupted && receiver.upTo() != null) {
             shard.meters().add(Counter.STREAMS_RESUMED);
         }
         interrupted = false;
+        int bytes = Math.min(maxBytes, throttle.limitPage(receiver.maxPageBytes()));
+        requestBytes = bytes;
         return send(
                 shard,
                 ExchangePhase.STREAMING,
@@ -397,14 +452,15 @@ final class RepairExchange {
                         replica.id(),
                         replica.fingerprint(),
                         receiver.upTo(),
-                        throttle.limitPage(receiver.pageBytes()),
+                        bytes,
                         receiver.isPartial() ? replica.seen() : null));
     }
 
     /** Pushes records whose own context has dots that the peer might never pull. */
-    private boolean push(ReplicaContext shard, long id) {
+    private boolean push(ReplicaContext shard, long id, int maxBytes) {
         UnseenContextPage page = StorageFailure.getUnlessQuarantined(
-                () -> replica.repair().unseenContexts(pushedUpTo, local.pushableUpTo(), settings.batchBytes()),
+                () -> replica.repair()
+                        .unseenContexts(pushedUpTo, local.pushableUpTo(), Math.min(maxBytes, settings.batchBytes())),
                 failure -> null);
         if (page == null) {
             // The replica is quarantined, and the next round starts its recovery. The calling step may concern another
@@ -420,7 +476,7 @@ final class RepairExchange {
             return false;
         }
         pushingUpTo = page.upTo();
-        allowTransferOf(RecordSizes.of(page.entries()));
+        requestBytes = RecordSizes.of(page.entries());
         shard.meters().add(Counter.REMNANTS_PUSHED, page.entries().size());
         return send(
                 shard,
@@ -442,9 +498,11 @@ final class RepairExchange {
         if (phase == ExchangePhase.IDLE || id != requestId) {
             return false;
         }
-        if (phase == ExchangePhase.STREAMING) {
-            receiver.onRoundTrip(now - sentAt);
+        if (phase == ExchangePhase.STREAMING && !receiver.isOpen()) {
+            // The stream has timed out while this page was on the link. The next one must get past it.
+            transferNanos = Math.max(transferNanos, 2 * (now - sentAt));
         }
+        retrying = false;
         phase = ExchangePhase.IDLE;
         catchUp.onResponse(now);
         return true;
@@ -473,9 +531,15 @@ final class RepairExchange {
         }
         pullWanted = response.more();
         if (!response.more()) {
-            catchUp.markCaughtUp(replica, shard);
+            markCaughtUp(shard);
         }
         return false;
+    }
+
+    /** A response that has waited on a narrow link says nothing about the time for which it has waited. */
+    private void markCaughtUp(ReplicaContext shard) {
+        long now = shard.now();
+        catchUp.markCaughtUp(replica, shard, now - sentAt > settings.timeout() ? sentAt : now);
     }
 
     /** Called when the peer has merged the pushed records. */
@@ -488,7 +552,7 @@ final class RepairExchange {
         if (receiver.isPartial() && !replica.seen().containsAll(peerSeen)) {
             refresh();
         } else {
-            catchUp.markCaughtUp(replica, shard);
+            markCaughtUp(shard);
         }
         marks.addPeerDots(peerSeen, DotSet.empty());
         checkForMissing(true);

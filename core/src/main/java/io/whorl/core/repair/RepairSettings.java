@@ -1,6 +1,5 @@
 package io.whorl.core.repair;
 
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -15,14 +14,6 @@ import java.util.function.LongSupplier;
 public record RepairSettings(long interval, int batchBytes, LongSupplier bytesPerSecond, long dotLogLimit) {
     private static final int TIMEOUT_IN_INTERVALS = 4;
     private static final int STREAM_TIMEOUT_IN_INTERVALS = 30;
-
-    /** The slowest link over which large records are repaired. */
-    private static final long MIN_LINK_BYTES_PER_SECOND = 128 << 10;
-
-    /** Returns the nanoseconds that the slowest link needs for a message, rounded down to whole seconds. */
-    static long transferNanos(long bytes) {
-        return TimeUnit.SECONDS.toNanos(bytes / MIN_LINK_BYTES_PER_SECOND);
-    }
 
     /** Returns the timeout of a request, in nanoseconds. */
     long timeout() {

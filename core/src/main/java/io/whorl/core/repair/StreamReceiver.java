@@ -39,7 +39,7 @@ final class StreamReceiver {
 
     private byte[] upTo;
     private ReplicaMessage.StreamResponse page;
-    private int pageBytes;
+
     private int mergedEntries;
     private long timeoutStart;
     private long keys;
@@ -76,24 +76,9 @@ final class StreamReceiver {
         return upTo;
     }
 
-    /** Returns the approximate size of the next page. */
-    int pageBytes() {
-        return pageBytes;
-    }
-
-    /**
-     * Adapts the size of pages to the link. Each page costs the source a seek in all of its files, so large pages are
-     * cheaper. On a slow link, however, they would time out and hold up the callers' messages.
-     *
-     * @param nanos the time between the request and the response
-     */
-    void onRoundTrip(long nanos) {
-        boolean fast = nanos < settings.interval() / 4;
-        long maxBytes = (long) MAX_BATCHES_PER_PAGE * settings.batchBytes();
-        pageBytes = (int)
-                (fast
-                        ? Math.min(maxBytes, 2L * pageBytes)
-                        : Math.max(settings.batchBytes() / MAX_BATCHES_PER_PAGE, pageBytes / 2));
+    /** Returns the size of a page on a fast link. Each page costs the source a seek in all of its files. */
+    int maxPageBytes() {
+        return (int) Math.min(Integer.MAX_VALUE, (long) MAX_BATCHES_PER_PAGE * settings.batchBytes());
     }
 
     /** Returns true if the stream is open, and has neither advanced nor been throttled within the timeout. */
@@ -124,7 +109,7 @@ final class StreamReceiver {
         abandon();
         open = true;
         partial = isPartial;
-        pageBytes = settings.batchBytes();
+
         timeoutStart = now;
     }
 

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
@@ -64,6 +65,8 @@ final class SummaryExchange {
     private final RepairSettings settings;
     private final Map<Integer, SharedSection> sections = new TreeMap<>();
     private boolean urgentScheduled;
+    private long lastRequest;
+    private long lastSentAt;
 
     SummaryExchange(NodeId peer, ReplicaContext shard, LongSupplier requestIds, RepairSettings settings) {
         this.peer = peer;
@@ -175,6 +178,8 @@ final class SummaryExchange {
 
     private void send(long number, List<RepairMessage.SummarySection> parts) {
         shard.meters().add(Counter.REPAIR_SUMMARIES);
+        lastRequest = number;
+        lastSentAt = shard.now();
         shard.send(peer, new RepairMessage.Summary(number, parts));
         if (bugs.has(PlantedBug.SUMMARY_CONFIRMED_WHEN_SENT)) {
             parts.forEach(part -> sections.get(part.number()).onVerdict(number, SummaryVerdict.KNOWN, shard));
@@ -227,6 +232,11 @@ final class SummaryExchange {
         return epoch < section.lastSlotChange(shard.state().layout())
                 ? SummaryVerdict.UNKNOWN
                 : section.onSummary(request, received, shard);
+    }
+
+    /** Returns the nanoseconds since a summary was sent, or empty unless it is the latest one. */
+    OptionalLong nanosSinceSent(long request) {
+        return request == lastRequest ? OptionalLong.of(shard.now() - lastSentAt) : OptionalLong.empty();
     }
 
     /** Handles the peer's verdicts. Sections that the peer does not know are sent in full. */

@@ -1,0 +1,152 @@
+package io.whorl.core.congestion;
+
+/**
+ * Limits the bytes that a bulk transfer has in flight, so that the callers' messages do not queue behind them on a narrow
+ * link. Not thread-safe.
+ *
+ * <p>TCP hides losses, so the only sign of a queue is delay, as in LEDBAT (RFC 6817, section 2). A response is <em>timely</em>
+ * if it takes little longer than the shortest round trip. Each response moves the window toward the bytes that would just
+ * arrive in that time, at the rate that the response has observed. The window therefore grows only on evidence: many small
+ * responses do not open it for a burst of large ones.
+ *
+ * <p>Many transfers can share a link, and a record cannot be split, so even the smallest window can be too large. The
+ * transfer then pauses between its messages.
+ */
+public final class TransferWindow {
+    private static final long SECOND = 1_000_000_000L;
+
+    /** The delay that a transfer may cause, in addition to a quarter of the shortest round trip. */
+    private static final long TARGET_DELAY_NANOS = SECOND / 10;
+
+    /** A longer round trip is not due to distance. */
+    private static final long MAX_BASE_NANOS = SECOND;
+
+    /** If the smallest window gets no timely response for this long, the delay has another cause than the transfer. */
+    private static final long REBASE_AFTER_NANOS = 5 * SECOND;
+
+    /** After this time without traffic, the link may have other users, and the window starts small again. */
+    private static final long IDLE_AFTER_NANOS = 10 * SECOND;
+
+    private static final long MAX_PAUSE_NANOS = 3 * SECOND;
+    private static final int MAX_GROWTH_FACTOR = 4;
+    private static final int MAX_BYTES = 16 << 20;
+
+    /** The smallest share of a link for which timeouts allow. */
+    private static final long MIN_BYTES_PER_SECOND = 32 << 10;
+
+    private final int minBytes;
+    private int size;
+    private long inFlight;
+    private long delivered;
+    private long respondedAt;
+    private long pauseNanos;
+    private long baseNanos = MAX_BASE_NANOS;
+
+    private boolean congested;
+    private long congestedSince;
+    private long shortestWhileCongested;
+
+    /**
+     * A request's share of the window. It must be completed or cancelled exactly once.
+     *
+     * @param deliveredBefore the bytes that the window had delivered when the request was sent
+     */
+    public record WindowShare(long bytes, long sentAt, long deliveredBefore) {}
+
+    /** @param minBytes the smallest size of the window, and half of its initial size */
+    public TransferWindow(int minBytes) {
+        this.minBytes = minBytes;
+        restart();
+    }
+
+    /** Returns the time that a timeout has to allow for a message of this size, rounded down to whole seconds. */
+    public static long slowestTransferNanos(long bytes) {
+        return bytes / MIN_BYTES_PER_SECOND * SECOND;
+    }
+
+    /** Returns to the initial size, for example on a new connection. */
+    public void restart() {
+        size = 2 * minBytes;
+        pauseNanos = 0;
+        congested = false;
+    }
+
+    /** Restarts the window if it has been unused for a while, and returns true in that case. */
+    public boolean restartIfIdle(long now) {
+        boolean isIdle = inFlight == 0 && now - respondedAt > IDLE_AFTER_NANOS;
+        if (isIdle) {
+            restart();
+        }
+        return isIdle;
+    }
+
+    /** Returns the bytes that further requests may transfer. */
+    public int freeBytes() {
+        return (int) Math.max(0, size - inFlight);
+    }
+
+    /** Returns true if a request that transfers at least this many bytes fits, or would be the only one. */
+    public boolean admits(long bytes) {
+        return inFlight == 0 || bytes <= freeBytes();
+    }
+
+    /** Returns the nanoseconds for which the next request has to wait, or 0. */
+    public long pauseNanos(long now) {
+        return pauseNanos == 0 ? 0 : Math.max(0, pauseNanos - (now - respondedAt));
+    }
+
+    /** Counts a request as in flight, with the bytes that it is expected to transfer. */
+    public WindowShare reserve(long bytes, long now) {
+        inFlight += bytes;
+        return new WindowShare(bytes, now, delivered);
+    }
+
+    /** Ends a request that has transferred nothing, or will get no response. */
+    public void cancel(WindowShare share) {
+        inFlight -= share.bytes;
+    }
+
+    /** Records the round trip of a small message that has no share. */
+    public void onRoundTrip(long nanos) {
+        baseNanos = Math.min(baseNanos, nanos);
+    }
+
+    /** Ends a request that has transferred the given bytes, and adapts the window. */
+    public void complete(WindowShare share, long bytes, long now) {
+        cancel(share);
+        delivered += bytes;
+        respondedAt = now;
+        pauseNanos = 0;
+        long roundTrip = Math.max(1, now - share.sentAt);
+        onRoundTrip(roundTrip);
+        long timelyNanos = baseNanos + baseNanos / 4 + TARGET_DELAY_NANOS;
+        long observed = delivered - share.deliveredBefore;
+        double factor = Math.min(MAX_GROWTH_FACTOR, (double) timelyNanos / roundTrip);
+        int fitting = (int) Math.min(MAX_BYTES, observed * factor);
+        if (roundTrip <= timelyNanos) {
+            size = Math.max(size, fitting);
+            congested = false;
+            return;
+        }
+        size = Math.max(minBytes, Math.min(size, Math.max(size / 2, fitting)));
+        if (size == minBytes) {
+            onCongested(roundTrip, now);
+        }
+        if (2 * observed >= minBytes && (size == minBytes || bytes > 2L * size)) {
+            pauseNanos = Math.min(MAX_PAUSE_NANOS, 2 * (roundTrip - timelyNanos));
+        }
+    }
+
+    private void onCongested(long roundTrip, long now) {
+        if (!congested) {
+            congested = true;
+            congestedSince = now;
+            shortestWhileCongested = MAX_BASE_NANOS;
+        }
+        shortestWhileCongested = Math.min(shortestWhileCongested, roundTrip);
+        if (now - congestedSince >= REBASE_AFTER_NANOS) {
+            baseNanos = shortestWhileCongested;
+            congested = false;
+        }
+    }
+}

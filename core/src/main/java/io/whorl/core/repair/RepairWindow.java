@@ -1,0 +1,80 @@
+package io.whorl.core.repair;
+
+import io.whorl.core.congestion.TransferWindow;
+import io.whorl.core.congestion.TransferWindow.WindowShare;
+import io.whorl.core.ring.ReplicaId;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Divides the {@link TransferWindow} of one lane and peer among the exchanges. The size of a response is not known in
+ * advance, so it is estimated from the number of missing dots and from the bucket's latest records. Small pulls thus run
+ * in parallel, and large records cross the link one at a time.
+ */
+final class RepairWindow {
+    /** Small, because every lane has a window for every peer, and they may all share one link. */
+    private static final int MIN_WINDOW_BYTES = 8 << 10;
+
+    /** About what a request and a response without records take. */
+    private static final int MIN_SHARE_BYTES = 256;
+
+    private final TransferWindow window = new TransferWindow(MIN_WINDOW_BYTES);
+    private final Map<ReplicaId, WindowShare> shares = new TreeMap<>();
+
+    /** By bucket, the recent size of a record. */
+    private final Map<Long, Long> recordSizes = new TreeMap<>();
+
+    /** Returns the bytes for which the exchange's next request may ask, or 0 if it must wait for a response. */
+    int allowance(RepairExchange exchange, long now) {
+        if (window.restartIfIdle(now)) {
+            recordSizes.clear();
+        }
+        long records = exchange.expectedRecords();
+        long expected = Math.max(MIN_SHARE_BYTES, records * recordBytes(exchange));
+        // A large transfer does not fill the last gap, which would split it into ever smaller messages.
+        long worthwhile = Math.min(expected, Math.max(MIN_WINDOW_BYTES, recordBytes(exchange)));
+        return window.admits(worthwhile) ? (int) Math.min(window.freeBytes(), 2 * expected) : 0;
+    }
+
+    private long recordBytes(RepairExchange exchange) {
+        return recordSizes.getOrDefault(exchange.replica().id().bucket(), (long) MIN_WINDOW_BYTES);
+    }
+
+    long pauseNanos(long now) {
+        return window.pauseNanos(now);
+    }
+
+    void onSent(RepairExchange exchange, long now) {
+        long atLeast = exchange.expectedRecords() == 0 ? MIN_SHARE_BYTES : recordBytes(exchange);
+        cancel(exchange);
+        shares.put(exchange.replica().id(), window.reserve(Math.max(atLeast, exchange.requestBytes()), now));
+    }
+
+    void onResponse(RepairExchange exchange, long bytes, int records, long now) {
+        ReplicaId id = exchange.replica().id();
+        window.complete(shares.remove(id), bytes + MIN_SHARE_BYTES, now);
+        if (records > 0) {
+            recordSizes.merge(id.bucket(), bytes / records, (before, latest) -> Math.max(latest, before / 2));
+        }
+    }
+
+    /** Frees the share of the exchange's request, if it has one. */
+    void cancel(RepairExchange exchange) {
+        WindowShare share = shares.remove(exchange.replica().id());
+        if (share != null) {
+            window.cancel(share);
+        }
+    }
+
+    void onRoundTrip(long nanos) {
+        window.onRoundTrip(nanos);
+    }
+
+    /** Frees all shares and starts small again, because the connection has changed. */
+    void restart() {
+        shares.values().forEach(window::cancel);
+        shares.clear();
+        recordSizes.clear();
+        window.restart();
+    }
+}
