@@ -28,6 +28,7 @@ public interface ClusterPlans {
      * @param zone the zone of the new node; empty for none
      * @param weight the new node's share of the data, relative to the weights of the other members
      * @throws IllegalArgumentException if the zone or the weight is invalid
+     * @throws io.whorl.api.ChangeRefusedException if the zone is empty although every member has one
      */
     ClusterPlan planJoin(String zone, int weight);
 

@@ -64,6 +64,8 @@ final class LinkTracker {
                 NodeId peer = target.protocol().id();
                 while (source != target
                         && source.isRunning()
+                        && !source.isPaused()
+                        && !target.isPaused()
                         && source.protocol().isReachable(peer) != shouldReach(source, target)) {
                     if (deadline - System.nanoTime() < 0) {
                         throw new AssertionError("node " + source.index()

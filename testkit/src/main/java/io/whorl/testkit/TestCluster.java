@@ -11,6 +11,7 @@ import io.whorl.core.ring.NameRules;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.client.ConnectedClient;
+import io.whorl.testkit.simulation.world.Bottleneck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -126,8 +127,8 @@ public class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Returns a client in a zone, like {@link #client()}. It shares the links of its zone, which {@link #splitZones} and
-     * {@link #slowZones} affect.
+     * Returns a client in a zone, like {@link #client()}. It shares the links of its zone, which {@link #splitZones},
+     * {@link #slowZones} and {@link #limitZones} affect.
      *
      * @throws IllegalArgumentException if the name is not a valid zone name
      * @throws IllegalStateException if the cluster is not running
@@ -188,6 +189,24 @@ public class TestCluster implements AutoCloseable {
      */
     public void stop(int index) {
         runningNode(index).stop();
+        links.awaitConnectivity(nodes);
+    }
+
+    /**
+     * Freezes a node, as a long garbage collection would. Its connections stay open, but it handles no message and runs no
+     * timer until {@link #resume} or {@link #heal}. This method does not wait for the other nodes to notice. A call on the
+     * paused node itself, or a wait for the cluster to converge or settle, may not end before the pause does.
+     *
+     * @throws IllegalStateException if the node is not running
+     * @throws UnsupportedOperationException if the cluster runs over TCP
+     */
+    public void pause(int index) {
+        runningNode(index).pause(environment.network());
+    }
+
+    /** Ends the node's {@linkplain #pause pause}, if it has one, and waits until the other nodes reach it. */
+    public void resume(int index) {
+        nodeAt(index).resume();
         links.awaitConnectivity(nodes);
     }
 
@@ -329,7 +348,7 @@ public class TestCluster implements AutoCloseable {
 
     private TestClusterNode anyRunningNode() {
         return nodes.stream()
-                .filter(TestClusterNode::isRunning)
+                .filter(node -> node.isRunning() && !node.isPaused())
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException("no other node is running; restart one first"));
     }
@@ -447,10 +466,39 @@ public class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Removes all network partitions and delays, and waits until the running nodes reach each other. Crashed nodes stay
-     * down.
+     * Limits the bandwidth between two nodes. Messages wait for their turn, and none is lost. Those that are waiting at
+     * {@link #heal} keep their delay.
+     *
+     * @param bytesPerSecond the bandwidth of each direction
+     * @throws IllegalArgumentException if the bandwidth is not positive
+     * @throws UnsupportedOperationException if the cluster runs over TCP
+     */
+    public void limit(int first, int second, long bytesPerSecond) {
+        limit(nodeAt(first), nodeAt(second), new Bottleneck(bytesPerSecond));
+        limit(nodeAt(second), nodeAt(first), new Bottleneck(bytesPerSecond));
+    }
+
+    private void limit(TestClusterNode from, TestClusterNode to, Bottleneck link) {
+        environment.network().limit(from.address(), to.address(), bytes -> link.enqueue(bytes, System.nanoTime()));
+    }
+
+    /**
+     * Like {@link #limit(int, int, long)}, for one link that all nodes and clients of two zones share. The limit also applies
+     * to nodes that join before {@link #heal}.
+     *
+     * @throws IllegalArgumentException if a zone does not exist, the zones are the same, or the bandwidth is not positive
+     * @throws UnsupportedOperationException if the cluster runs over TCP
+     */
+    public void limitZones(String first, String second, long bytesPerSecond) {
+        links.zones().limit(runningEnvironment().network(), first, second, bytesPerSecond);
+    }
+
+    /**
+     * Ends all network partitions, delays, limits and pauses, and waits until the running nodes reach each other. Crashed
+     * nodes stay down.
      */
     public void heal() {
+        nodes.forEach(TestClusterNode::resume);
         environment.heal();
         links.heal();
         links.awaitConnectivity(nodes);
@@ -478,7 +526,9 @@ public class TestCluster implements AutoCloseable {
         // The skip is dated before the renewals but takes effect after them, so a live owner's lock never looks
         // expired.
         long skippedAt = System.nanoTime();
-        nodes.stream().filter(TestClusterNode::isRunning).forEach(node -> node.renewLocksBeforeSkip(nanos));
+        nodes.stream()
+                .filter(node -> node.isRunning() && !node.isPaused())
+                .forEach(node -> node.renewLocksBeforeSkip(nanos));
         clients.forEach(connected -> connected.renewLocksBeforeSkip(nanos));
         environment.skips().add(skippedAt, nanos);
     }
@@ -513,6 +563,7 @@ public class TestCluster implements AutoCloseable {
 
     /** Closes every node and deletes its data, but keeps the ports, at which a restored snapshot expects its nodes. */
     private void closeNodes() {
+        nodes.forEach(TestClusterNode::resume);
         closeClients();
         clients.clear();
         nodes.forEach(TestClusterNode::destroy);

@@ -16,10 +16,13 @@ import io.whorl.internal.lane.CombiningLaneGroup;
 import io.whorl.internal.lane.LaneGroup;
 import io.whorl.internal.node.EmbeddedNode;
 import io.whorl.storage.HeapStorageEngine;
+import io.whorl.transport.inprocess.InProcessNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -37,6 +40,7 @@ final class TestClusterNode {
     private Address address;
     private CrashableEnvironment environment;
     private volatile EmbeddedNode node;
+    private NodePause pause;
 
     /**
      * @param contactPoints the addresses at which the node discovers the cluster; empty for the node that bootstraps it
@@ -129,7 +133,36 @@ final class TestClusterNode {
     }
 
     void crash() {
+        if (isPaused()) {
+            // The transport cannot close while its thread waits, and the node must not act on what has queued up.
+            environment.clusterEnvironment.network().unplug(address);
+            environment.disk.cut();
+        }
+        resume();
         node.crash(environment::cut);
+    }
+
+    void pause(InProcessNetwork network) {
+        if (isPaused()) {
+            return;
+        }
+        // A lane may run a task on the caller's thread, but runs timers on its own.
+        List<Executor> threads = new ArrayList<>();
+        environment.lanes.data().forEach(lane -> threads.add(task -> lane.schedule(0, task)));
+        threads.add(task -> environment.lanes.cluster().schedule(0, task));
+        threads.add(task -> network.occupy(address, task));
+        pause = new NodePause(threads, node.stopped().toCompletableFuture());
+    }
+
+    boolean isPaused() {
+        return pause != null;
+    }
+
+    void resume() {
+        if (isPaused()) {
+            pause.end();
+            pause = null;
+        }
     }
 
     /** Returns the newest cluster state that the node knows, or knew when it stopped. */
@@ -151,11 +184,13 @@ final class TestClusterNode {
     }
 
     void stop() {
+        resume();
         node.close();
     }
 
     /** Closes the node permanently, without waiting for requests in flight. */
     void destroy() {
+        resume();
         if (node != null) {
             node.close(Duration.ZERO);
         }
@@ -172,6 +207,7 @@ final class TestClusterNode {
     private final class CrashableEnvironment implements NodeEnvironment {
         private final TestClusterEnvironment clusterEnvironment;
         private Transport transport;
+        private LaneGroup lanes;
         private CrashableStorageEngine disk;
 
         CrashableEnvironment(TestClusterEnvironment clusterEnvironment) {
@@ -192,7 +228,7 @@ final class TestClusterNode {
                 disk.close();
                 throw e;
             }
-            LaneGroup lanes = new CombiningLaneGroup(
+            lanes = new CombiningLaneGroup(
                     config.get(HostOptions.LANES), threads.apply("lane"), INBOX_CAPACITY, failures);
             return new NodeResources(lanes, Optional.of(transport), disk);
         }

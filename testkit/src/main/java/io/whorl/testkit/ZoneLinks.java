@@ -1,6 +1,7 @@
 package io.whorl.testkit;
 
 import io.whorl.core.ring.Address;
+import io.whorl.testkit.simulation.world.Bottleneck;
 import io.whorl.transport.inprocess.InProcessNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,6 +41,15 @@ final class ZoneLinks {
             throw new IllegalArgumentException("latency must not be negative, but was " + latency);
         }
         begin(new ZoneFault(first, second, false, (from, to) -> network.slow(from, to, latency)));
+    }
+
+    synchronized void limit(InProcessNetwork network, String first, String second, long bytesPerSecond) {
+        Bottleneck outward = new Bottleneck(bytesPerSecond);
+        Bottleneck inward = new Bottleneck(bytesPerSecond);
+        begin(new ZoneFault(first, second, false, (from, to) -> {
+            Bottleneck link = zones.get(from).equals(first) ? outward : inward;
+            network.limit(from, to, bytes -> link.enqueue(bytes, System.nanoTime()));
+        }));
     }
 
     synchronized boolean isCut(String zone, String other) {

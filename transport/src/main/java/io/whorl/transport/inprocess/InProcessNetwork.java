@@ -15,11 +15,12 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntToLongFunction;
 import java.util.function.UnaryOperator;
 
 /**
  * An in-memory network that connects the {@link InProcessTransport}s of one test. Networks are independent of each
- * other. A test can cut links, delay them or make them lossy. Thread-safe.
+ * other. A test can cut links, delay or limit them, or make them lossy. Thread-safe.
  *
  * <p>Delays run on one timer thread, which starts on first use and stops in {@link #close}.
  */
@@ -33,6 +34,7 @@ public final class InProcessNetwork implements AutoCloseable {
     private final Map<Address, MemoryCarrier> endpoints = new TreeMap<>();
     private final Set<MemoryPipe> pipes = new LinkedHashSet<>();
     private final Map<Route, LinkFaults> faults = new ConcurrentHashMap<>();
+    private final Map<Route, IntToLongFunction> limits = new ConcurrentHashMap<>();
     private final SplittableRandom random;
     private final JoinableThreadFactory threads = JoinableThreadFactory.named("whorl-network-timer");
     private final ScheduledThreadPoolExecutor timer;
@@ -109,9 +111,27 @@ public final class InProcessNetwork implements AutoCloseable {
         change(from, to, previous -> new LinkFaults(previous.cut, previous.silent, previous.loss, latency));
     }
 
+    /**
+     * Limits the bandwidth from one address to the other.
+     *
+     * @param queue takes the size of each message, and returns the nanoseconds for which it is delayed
+     */
+    public void limit(Address from, Address to, IntToLongFunction queue) {
+        limits.put(new Route(from, to), queue);
+    }
+
+    /** Runs a task on the thread of the endpoint at an address, if there is one. It receives nothing meanwhile. */
+    public synchronized void occupy(Address address, Runnable task) {
+        MemoryCarrier endpoint = endpoints.get(address);
+        if (endpoint != null) {
+            endpoint.execute(task);
+        }
+    }
+
     /** Removes all faults from the link from one address to the other. */
     public void heal(Address from, Address to) {
         faults.remove(new Route(from, to));
+        limits.remove(new Route(from, to));
     }
 
     /** Removes all faults from the link in both directions. */
@@ -123,6 +143,7 @@ public final class InProcessNetwork implements AutoCloseable {
     /** Removes all faults from all links. */
     public void healAll() {
         faults.clear();
+        limits.clear();
     }
 
     /**
@@ -136,6 +157,17 @@ public final class InProcessNetwork implements AutoCloseable {
         }
         if (endpoint != null) {
             endpoint.close();
+        }
+    }
+
+    /** Like {@link #crash}, but leaves the endpoint's thread running until its transport is closed. */
+    public void unplug(Address address) {
+        MemoryCarrier endpoint;
+        synchronized (this) {
+            endpoint = endpoints.get(address);
+        }
+        if (endpoint != null) {
+            endpoint.unplug();
         }
     }
 
@@ -204,8 +236,9 @@ public final class InProcessNetwork implements AutoCloseable {
         pipes.remove(other);
     }
 
-    Duration latency(Address from, Address to) {
-        return faultsOf(from, to).latency;
+    long delayNanos(Address from, Address to, int bytes) {
+        IntToLongFunction queue = limits.isEmpty() ? null : limits.get(new Route(from, to));
+        return faultsOf(from, to).latency.toNanos() + (queue == null ? 0 : queue.applyAsLong(bytes));
     }
 
     /** Returns true if the link drops the message or handshake that is being sent. */

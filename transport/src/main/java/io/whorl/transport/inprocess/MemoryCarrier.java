@@ -53,9 +53,14 @@ final class MemoryCarrier implements Carrier {
         return new Connection(pipe, registry, dialer);
     }
 
-    void close() {
+    /** Closes all connections, without waiting for the thread. */
+    void unplug() {
         registry.close();
         network.detach(address, this);
+    }
+
+    void close() {
+        unplug();
         // Avoid shutdownNow, which would interrupt whatever the node is doing.
         executor.getQueue().clear();
         executor.shutdown();

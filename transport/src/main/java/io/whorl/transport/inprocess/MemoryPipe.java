@@ -63,7 +63,7 @@ final class MemoryPipe implements Pipe {
     @Override
     public void sendHandshake(byte[] message) {
         if (!network.shouldDrop(local.address(), remote.address(), false)) {
-            transmit(() -> other.connection.onHandshake(message));
+            transmit(message.length, () -> other.connection.onHandshake(message));
         }
     }
 
@@ -75,7 +75,7 @@ final class MemoryPipe implements Pipe {
             return;
         }
         byte[] bytes = envelope.toBytes();
-        transmit(() -> {
+        transmit(size, () -> {
             inFlight.release(size);
             other.connection.onMessage(bytes, 0, bytes.length);
             other.connection.deliverBatch();
@@ -97,7 +97,7 @@ final class MemoryPipe implements Pipe {
         if (closed.compareAndSet(false, true)) {
             network.removePipe(this, other);
             local.execute(() -> connection.onClosed(null));
-            transmit(() -> other.connection.onClosed(null));
+            transmit(0, () -> other.connection.onClosed(null));
         }
     }
 
@@ -116,10 +116,10 @@ final class MemoryPipe implements Pipe {
         return remote.address().toString();
     }
 
-    /** Runs the delivery after the link's latency, and after all earlier deliveries. */
-    private synchronized void transmit(Runnable delivery) {
+    /** Runs the delivery after the link's delay, and after all earlier deliveries. */
+    private synchronized void transmit(int bytes, Runnable delivery) {
         long now = System.nanoTime();
-        long due = now + network.latency(local.address(), remote.address()).toNanos();
+        long due = now + network.delayNanos(local.address(), remote.address(), bytes);
         if (!delayed.isEmpty() && due - lastDue < 0) {
             due = lastDue;
         }
