@@ -44,7 +44,7 @@ class ArchitectureTest {
      * later one.
      */
     private static final List<List<String>> LEVELS = List.of(
-            List.of("bugs", "field"),
+            List.of("bugs", "congestion", "field"),
             List.of("version"),
             List.of("ring"),
             List.of("placement"),

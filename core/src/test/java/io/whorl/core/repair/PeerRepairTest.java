@@ -1,0 +1,67 @@
+package io.whorl.core.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.repair.RepairTestCluster.RepairTestNode;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The last of three nodes has missed one write. */
+class PeerRepairTest {
+    private final RepairTestCluster cluster = new RepairTestCluster(3, 1).start();
+    private final RepairTestNode first = cluster.sides.get(0);
+    private final RepairTestNode second = cluster.sides.get(1);
+    private final RepairTestNode behind = cluster.sides.get(2);
+
+    @BeforeEach
+    void miss_a_write() {
+        behind.disconnect(first);
+        behind.disconnect(second);
+        first.put(0, "key", "value");
+        cluster.run(5);
+        cluster.sent.clear();
+    }
+
+    private void assertRepaired() {
+        assertThat(behind.replica(0).seen()).isEqualTo(first.replica(0).seen());
+    }
+
+    @Test
+    void a_small_pull_goes_to_one_peer_only() {
+        behind.connect(first);
+        behind.connect(second);
+        cluster.run(5);
+        assertRepaired();
+        assertThat(cluster.count(ReplicaMessage.Pull.class)).isOne();
+    }
+
+    @Test
+    void a_pull_is_not_repeated_while_all_messages_wait_on_the_link() {
+        cluster.delays = () ->
+                new long[] {cluster.count(ReplicaMessage.Pull.class) == 0 ? 0 : 10 * RepairTestCluster.INTERVAL, -1};
+        behind.connect(first);
+        cluster.run(30);
+        assertRepaired();
+        assertThat(cluster.count(ReplicaMessage.Pull.class)).isOne();
+    }
+
+    @Test
+    void a_lost_pull_is_repeated_once_the_peer_has_answered_a_probe() {
+        cluster.loses =
+                message -> message.is(ReplicaMessage.Pull.class) && cluster.count(ReplicaMessage.Pull.class) == 1;
+        behind.connect(first);
+        cluster.run(8);
+        assertRepaired();
+    }
+
+    @Test
+    void a_peer_whose_records_never_arrive_does_not_keep_the_replica_from_another() {
+        cluster.loses = message -> message.from() == first && message.is(ReplicaMessage.PullResponse.class);
+        behind.connect(first);
+        cluster.run(2);
+        behind.connect(second);
+        cluster.run(8);
+        assertRepaired();
+    }
+}
