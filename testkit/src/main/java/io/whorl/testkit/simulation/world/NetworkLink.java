@@ -10,6 +10,16 @@ final class NetworkLink {
     private long halfOpenUntil;
     private long dropCount;
     private long distance;
+    private Bottleneck bottleneck;
+
+    void limit(Bottleneck shared) {
+        bottleneck = shared;
+    }
+
+    /** Queues a message if the bandwidth is limited, and returns the nanoseconds that this adds to its latency. */
+    long enqueue(int bytes, long now) {
+        return bottleneck == null ? 0 : bottleneck.enqueue(bytes, now);
+    }
 
     /** Returns the time that every message needs in addition to the network's usual latency. Healing keeps it. */
     long distance() {

@@ -190,7 +190,7 @@ public final class SimulatedNetwork {
             countFault(FaultClass.LOSS);
             return true;
         }
-        long latency = latency() + link.distance();
+        long latency = latency() + link.distance() + link.enqueue(traced.length, kernel.now());
         if (random.chance(conditions.delay)) {
             countFault(FaultClass.DELAY);
             latency += Math.min(MAX_DELAY_NANOS, random.exponential(conditions.delayMean));
@@ -324,6 +324,17 @@ public final class SimulatedNetwork {
                 links[a.index()][b.index()].setDistance(latencyNanos);
             }
         }
+    }
+
+    /** Lets all links from the first group of hosts to the second share a bandwidth. {@link #heal} keeps the limit. */
+    public Bottleneck limit(List<SimulatedHost> from, List<SimulatedHost> to, long bytesPerSecond) {
+        Bottleneck shared = new Bottleneck(bytesPerSecond);
+        for (SimulatedHost a : from) {
+            for (SimulatedHost b : to) {
+                links[a.index()][b.index()].limit(shared);
+            }
+        }
+        return shared;
     }
 
     /** Cuts every link from the first group of hosts to the second. */
