@@ -10,7 +10,7 @@ package io.whorl.core.congestion;
  * responses do not open it for a burst of large ones.
  *
  * <p>Many transfers can share a link, and a record cannot be split, so even the smallest window can be too large. The
- * transfer then pauses between its messages.
+ * transfer then pauses between its messages, and doubles the pause until the queue has drained.
  */
 public final class TransferWindow {
     private static final long SECOND = 1_000_000_000L;
@@ -22,12 +22,17 @@ public final class TransferWindow {
     private static final long MAX_BASE_NANOS = SECOND;
 
     /** If the smallest window gets no timely response for this long, the delay has another cause than the transfer. */
-    private static final long REBASE_AFTER_NANOS = 5 * SECOND;
+    private static final long REBASE_AFTER_NANOS = 8 * SECOND;
 
     /** After this time without traffic, the link may have other users, and the window starts small again. */
     private static final long IDLE_AFTER_NANOS = 10 * SECOND;
 
-    private static final long MAX_PAUSE_NANOS = 3 * SECOND;
+    /** A busy machine delays responses too. On a link that has just proved fast, the window keeps this size. */
+private static final int FAST_LINK_BYTES = 256 << 10;
+
+private static final long FAST_LINK_MEMORY_NANOS = 10 * SECOND;
+
+private static final long MAX_PAUSE_NANOS = 3 * SECOND;
     private static final int MAX_GROWTH_FACTOR = 4;
     private static final int MAX_BYTES = 16 << 20;
 
@@ -42,7 +47,9 @@ public final class TransferWindow {
     private long pauseNanos;
     private long baseNanos = MAX_BASE_NANOS;
 
-    private boolean congested;
+    private boolean fast; private long fastAt;
+
+private boolean rebased; private boolean congested;
     private long congestedSince;
     private long shortestWhileCongested;
 
@@ -66,7 +73,7 @@ public final class TransferWindow {
 
     /** Returns to the initial size, for example on a new connection. */
     public void restart() {
-        size = 2 * minBytes;
+        size = 2 * minBytes; rebased = false; fast = false;
         pauseNanos = 0;
         congested = false;
     }
@@ -106,9 +113,9 @@ public final class TransferWindow {
         inFlight -= share.bytes;
     }
 
-    /** Records the round trip of a small message that has no share. */
+    /** Records the round trip of a small message that has no share, unless the transfer has proved slower. */
     public void onRoundTrip(long nanos) {
-        baseNanos = Math.min(baseNanos, nanos);
+        if (!rebased) { baseNanos = Math.min(baseNanos, nanos); }
     }
 
     /** Ends a request that has transferred the given bytes, and adapts the window. */
@@ -116,28 +123,24 @@ public final class TransferWindow {
         cancel(share);
         delivered += bytes;
         respondedAt = now;
-        pauseNanos = 0;
         long roundTrip = Math.max(1, now - share.sentAt);
-        onRoundTrip(roundTrip);
+        baseNanos = Math.min(baseNanos, roundTrip);
         long timelyNanos = baseNanos + baseNanos / 4 + TARGET_DELAY_NANOS;
         long observed = delivered - share.deliveredBefore;
-        double factor = Math.min(MAX_GROWTH_FACTOR, (double) timelyNanos / roundTrip);
-        int fitting = (int) Math.min(MAX_BYTES, observed * factor);
-        if (roundTrip <= timelyNanos) {
-            size = Math.max(size, fitting);
-            congested = false;
-            return;
-        }
-        size = Math.max(minBytes, Math.min(size, Math.max(size / 2, fitting)));
-        if (size == minBytes) {
-            onCongested(roundTrip, now);
-        }
-        if (2 * observed >= minBytes && (size == minBytes || bytes > 2L * size)) {
-            pauseNanos = Math.min(MAX_PAUSE_NANOS, 2 * (roundTrip - timelyNanos));
-        }
-    }
+        double timelyBytes = (double) observed * timelyNanos / roundTrip;
+int fitting = (int) Math.min(timelyBytes, Math.min(MAX_BYTES, MAX_GROWTH_FACTOR * observed));
+if (observed >= minBytes && timelyBytes >= 2 * FAST_LINK_BYTES) { fast = true; fastAt = now; }
+fast &= now - fastAt < FAST_LINK_MEMORY_NANOS;
+if (roundTrip <= timelyNanos) {
+size = Math.max(size, fitting); pauseNanos = fast || pauseNanos < TARGET_DELAY_NANOS ? 0 : pauseNanos / 2; congested = false; return; }
+size = Math.min(size, Math.max(fast ? FAST_LINK_BYTES : minBytes, Math.max(size / 2, fitting)));
+boolean cannotShrink = !fast && (size == minBytes || bytes > size);
+// A large record is late even on an idle link, so longer pauses would not make it timely.
+long doubled = bytes <= MAX_GROWTH_FACTOR * (long) minBytes ? 2 * pauseNanos : 0;
+pauseNanos = cannotShrink && 2 * observed >= minBytes ? Math.min(MAX_PAUSE_NANOS, Math.max(doubled, 2 * (roundTrip - timelyNanos))) : 0;
+if (cannotShrink) { onCongested(roundTrip, now); } }
 
-    private void onCongested(long roundTrip, long now) {
+private void onCongested(long roundTrip, long now) {
         if (!congested) {
             congested = true;
             congestedSince = now;
@@ -145,7 +148,7 @@ public final class TransferWindow {
         }
         shortestWhileCongested = Math.min(shortestWhileCongested, roundTrip);
         if (now - congestedSince >= REBASE_AFTER_NANOS) {
-            baseNanos = shortestWhileCongested;
+            baseNanos = shortestWhileCongested; rebased = true;
             congested = false;
         }
     }

@@ -112,7 +112,7 @@ public final class HintDispatcher {
      * may be transient.
      */
     private void rereadLater() {
-        if (rereading || hints.stored().unreadable().storageKeys().isEmpty()) {
+        if (rereading || !hints.stored().unreadable().isAny()) {
             return;
         }
         rereading = true;

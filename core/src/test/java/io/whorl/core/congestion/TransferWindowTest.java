@@ -28,18 +28,21 @@ class TransferWindowTest {
     void opens_on_a_fast_link_and_follows_when_the_link_narrows() {
         fill(4, 1, 1_000_000);
         assertThat(window.freeBytes()).isGreaterThan(4_000_000);
-        fill(10, 1, 1_000);
+        fill(30, 1, 1_000);
         assertThat(window.freeBytes()).isBetween(90_000, 110_000);
     }
 
     @Test
     void opens_again_when_the_route_has_become_longer() {
         fill(4, 1, 1_000_000);
-        fill(40, 600, 1_000_000);
+        fill(60, 600, 1_000_000);
         assertThat(window.freeBytes()).isGreaterThan(4_000_000);
     }
 
-    @Test
+    @Test void a_stall_of_the_machine_neither_closes_nor_pauses_it_on_a_fast_link() { fill(4, 1, 1_000_000); fill(15, 400, 1_000_000);
+assertThat(window.freeBytes()).isGreaterThan(250_000); assertThat(window.pauseNanos(now)).isZero(); }
+
+@Test
     void small_responses_do_not_open_it() {
         for (int i = 0; i < 1_000; i++) {
             transfer(100, 1);
