@@ -36,7 +36,7 @@ final class ChangeReader {
     /** A page ends with the record that fills it. If that record is very large, a poll returns nothing instead. */
     private static final int MAX_POLL_BYTES = 4 * POLL_BYTES;
 
-    private static final int PAGE_BYTES = 512 << 10;
+    static final int PAGE_BYTES = 512 << 10;
     private static final int PAGE_KEYS = 2_048;
     private static final byte[] NO_KEY = new byte[0];
 
@@ -79,8 +79,8 @@ final class ChangeReader {
         }
         return switch (query.mode()) {
             case SURVEY -> without(FollowStatus.SERVED);
-            case POLL -> readChanges(POLL_BYTES);
-            case CATCH_UP -> readChanges(PAGE_BYTES);
+            case POLL -> readChanges(query.limitBytes(POLL_BYTES));
+            case CATCH_UP -> readChanges(query.limitBytes(PAGE_BYTES));
             case LIST, SKIP -> list();
         };
     }
@@ -115,7 +115,7 @@ final class ChangeReader {
             addUnstoredWrite();
         }
         long cursor = missing.more() ? contextCursor() : addOwnContexts(maxBytes);
-        if (query.mode() == FollowMode.POLL && bytes > MAX_POLL_BYTES) {
+        if (query.mode() == FollowMode.POLL && bytes > query.limitBytes(MAX_POLL_BYTES)) {
             entries.clear();
             return served(position, contextCursor(), true, NO_KEY);
         }
@@ -195,7 +195,8 @@ final class ChangeReader {
         }
         RecordRange.RecordDetail detail =
                 query.values() ? RecordRange.RecordDetail.VALUES : RecordRange.RecordDetail.DOTS;
-        RecordPage page = replica.range(new RecordRange(from, endOfPrefix(), false, PAGE_KEYS, PAGE_BYTES, detail));
+        RecordPage page = replica.range(
+                new RecordRange(from, endOfPrefix(), false, PAGE_KEYS, query.limitBytes(PAGE_BYTES), detail));
         for (StoredRecord entry : page.entries()) {
             if (hasUndeliveredValue(entry.record())) {
                 add(entry.key(), entry.record());

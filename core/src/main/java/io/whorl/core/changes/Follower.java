@@ -2,6 +2,7 @@ package io.whorl.core.changes;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.congestion.TransferWindow.WindowShare;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
@@ -11,21 +12,20 @@ import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.version.RetiredIncarnations;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 
 /**
  * Follows the changes of a bucket, and passes them to a listener. The rules are in {@link PartitionFollower}; this class
  * decides when each partition sends its next query. It is used on one lane, which may be blocked by the listener,
  * except for the methods that say otherwise.
  *
- * <p><b>Memory.</b> Each partition has at most one query or result at a time. The results of polls are small, and only
- * {@value #MAX_PAGES} partitions at a time may ask for a large page.
+ * <p><b>Memory.</b> Each partition has at most one query or result at a time. The results of polls are small, and large
+ * pages wait in the {@link PageQueue}.
  *
  * <p><b>Rate.</b> A partition that has received changes polls again when the {@link PollThrottle} permits. An idle
  * follower hears of a change at once, and a busy one receives many changes with each result. A partition
@@ -35,7 +35,6 @@ public final class Follower {
     /** The timeout for queries other than surveys. It exceeds the time for which a replica may park a poll. */
     public static final long QUERY_TIMEOUT_NANOS = 16_000_000_000L;
 
-    private static final int MAX_PAGES = 8;
     private static final long MIN_RETRY_NANOS = 10_000_000L;
     private static final int MAX_RETRY_DOUBLINGS = 7;
 
@@ -55,11 +54,11 @@ public final class Follower {
     /** For each partition, since when it may lack changes, or {@link #CURRENT}. */
     private final AtomicLongArray laggingSince;
 
-    private final Deque<PartitionFollower> waitingForPage = new ArrayDeque<>();
+    private final PageQueue pages;
     private final PollThrottle throttle;
     private final QuietPartitions quiet;
     private final List<CatchUpWait> waits = new ArrayList<>();
-    private int pages;
+
     private volatile boolean stopped;
 
     /** Creates a follower, which does nothing until it is started. */
@@ -78,6 +77,10 @@ public final class Follower {
         this.failures = new int[scope.partitions()];
         this.laggingSince = new AtomicLongArray(scope.partitions());
         this.throttle = new PollThrottle(lane);
+        this.pages = new PageQueue(
+                lane,
+                (partition, share) ->
+                        query(partition, partition.nextQuery(true).withMaxBytes((int) share.bytes()), share));
         this.quiet = new QuietPartitions(lane, this::sendWatch, this::onWake);
         long now = lane.nanoTime();
         for (int i = 0; i < scope.partitions(); i++) {
@@ -167,43 +170,43 @@ public final class Follower {
     // ---- queries
 
     private void queryNext(PartitionFollower partition) {
-        if (!partition.hasBacklog()) {
-            query(partition, false, true);
-            return;
-        }
-        // A listing goes first, because the dot log must still reach back to its start when it ends.
-        if (partition.isAmidListing()) {
-            waitingForPage.addFirst(partition);
+        if (partition.hasBacklog()) {
+            pages.add(partition);
         } else {
-            waitingForPage.addLast(partition);
-        }
-        queryPages();
-    }
-
-    private void queryPages() {
-        while (pages < MAX_PAGES && !waitingForPage.isEmpty()) {
-            pages++;
-            query(waitingForPage.remove(), true, true);
+            poll(partition, true);
         }
     }
 
-    private void query(PartitionFollower partition, boolean page, boolean mayWatch) {
+    /** After a start or a failure, all partitions may have changes at once. Large results are then left to the pages. */
+    private void poll(PartitionFollower partition, boolean mayWatch) {
+        FollowQuery query = partition.nextQuery(mayWatch);
+        boolean mayFloodLink =
+                !mayWatch || partition.isStarting() || failures[index(partition)] > 0 || pages.isLinkFull();
+        query(partition, mayFloodLink ? query.withMaxBytes(pages.pollBytes(partitions.size())) : query, null);
+    }
+
+    /** @param page the query's share of the window; null for a poll */
+    private void query(PartitionFollower partition, FollowQuery query, WindowShare page) {
         long sentAt = lane.nanoTime();
-        send(
+        sendTimed(
                 partition,
-                partition.nextQuery(mayWatch),
-                result -> {
-                    pages -= page ? 1 : 0;
+                query,
+                (result, arrivedAt) -> {
+                    if (page != null) {
+                        pages.onResult(page, result, arrivedAt);
+                    }
                     onResult(partition, result, sentAt);
-                    queryPages();
+                    pages.sendDue();
                     if (quiet.isWaitingForMore() && partitions.stream().noneMatch(PartitionFollower::isStarting)) {
                         quiet.watchSoon();
                     }
                 },
                 failure -> {
-                    pages -= page ? 1 : 0;
+                    if (page != null) {
+                        pages.onFailure(page);
+                    }
                     onFailure(partition, failure);
-                    queryPages();
+                    pages.sendDue();
                 });
     }
 
@@ -239,7 +242,7 @@ public final class Follower {
 
     /** After a failed watch the poll must be parked, or it could alternate with such watches without a pause. */
     private void onWake(int partition, boolean watchFailed) {
-        query(partitions.get(partition - scope.firstPartition()), false, !watchFailed);
+        poll(partitions.get(partition - scope.firstPartition()), !watchFailed);
     }
 
     private void onFailure(PartitionFollower partition, Failure failure) {
@@ -266,13 +269,22 @@ public final class Follower {
             FollowQuery query,
             Consumer<FollowResult> onResult,
             Consumer<Failure> onFailure) {
+        sendTimed(partition, query, (result, arrivedAt) -> onResult.accept(result), onFailure);
+    }
+
+    private void sendTimed(
+            PartitionFollower partition,
+            FollowQuery query,
+            ObjLongConsumer<FollowResult> onResult,
+            Consumer<Failure> onFailure) {
         if (stopped) {
             return;
         }
         port.send(partition.partition(), query, new Callback<>() {
             @Override
             public void onSuccess(FollowResult result) {
-                handle(() -> onResult.accept(result));
+                long arrivedAt = lane.nanoTime();
+                handle(() -> onResult.accept(result, arrivedAt));
             }
 
             @Override

@@ -1,5 +1,6 @@
 package io.whorl.core.changes;
 
+import io.whorl.core.congestion.TransferWindow;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.FollowMessage;
 import io.whorl.core.message.FollowMessage.FollowQuery;
@@ -36,6 +37,9 @@ final class RemoteReplicas {
 
     private boolean ticking;
 
+    /** The time that the last late response shows a page to need. Without it, a large record might never pass. */
+    private long transferNanos;
+
     private record SentQuery(NodeId node, long deadline, FollowResponder responder) {}
 
     RemoteReplicas(ShardContext shard, LongSupplier requestIds) {
@@ -53,8 +57,8 @@ final class RemoteReplicas {
             responder.onRejected(RejectionReason.CLOSING, "node " + node + " cannot be reached");
             return;
         }
-        long parkNanos = query.isParkable() ? FollowService.PARK_NANOS : 0;
-        inFlight.put(request, new SentQuery(node, shard.now() + parkNanos + RESPONSE_NANOS, responder));
+        long extraNanos = query.isParkable() ? FollowService.PARK_NANOS : transferNanos;
+        inFlight.put(request, new SentQuery(node, shard.now() + extraNanos + RESPONSE_NANOS, responder));
         scheduleTick();
     }
 
@@ -66,6 +70,12 @@ final class RemoteReplicas {
     void onResponse(NodeId from, ReplicaMessage response) {
         SentQuery sent = inFlight.remove(response.request());
         if (sent == null) {
+            if (response instanceof FollowMessage.FollowResponse late
+                    && !late.result().entries().isEmpty()) {
+                transferNanos = Math.min(
+                        Follower.QUERY_TIMEOUT_NANOS - 2 * RESPONSE_NANOS,
+                        TransferWindow.slowestTransferNanos(late.bytes()));
+            }
             return;
         }
         unresponsive.remove(from);

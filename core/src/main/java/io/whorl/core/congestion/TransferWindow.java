@@ -28,11 +28,11 @@ public final class TransferWindow {
     private static final long IDLE_AFTER_NANOS = 10 * SECOND;
 
     /** A busy machine delays responses too. On a link that has just proved fast, the window keeps this size. */
-private static final int FAST_LINK_BYTES = 256 << 10;
+    private static final int FAST_LINK_BYTES = 256 << 10;
 
-private static final long FAST_LINK_MEMORY_NANOS = 10 * SECOND;
+    private static final long FAST_LINK_MEMORY_NANOS = 10 * SECOND;
 
-private static final long MAX_PAUSE_NANOS = 3 * SECOND;
+    private static final long MAX_PAUSE_NANOS = 3 * SECOND;
     private static final int MAX_GROWTH_FACTOR = 4;
     private static final int MAX_BYTES = 16 << 20;
 
@@ -45,11 +45,14 @@ private static final long MAX_PAUSE_NANOS = 3 * SECOND;
     private long delivered;
     private long respondedAt;
     private long pauseNanos;
+    private double bestBytesPerNano;
     private long baseNanos = MAX_BASE_NANOS;
 
-    private boolean fast; private long fastAt;
+    private boolean fast;
+    private long fastAt;
 
-private boolean rebased; private boolean congested;
+    private boolean rebased;
+    private boolean congested;
     private long congestedSince;
     private long shortestWhileCongested;
 
@@ -73,7 +76,10 @@ private boolean rebased; private boolean congested;
 
     /** Returns to the initial size, for example on a new connection. */
     public void restart() {
-        size = 2 * minBytes; rebased = false; fast = false;
+        size = 2 * minBytes;
+        bestBytesPerNano = 0;
+        rebased = false;
+        fast = false;
         pauseNanos = 0;
         congested = false;
     }
@@ -115,7 +121,9 @@ private boolean rebased; private boolean congested;
 
     /** Records the round trip of a small message that has no share, unless the transfer has proved slower. */
     public void onRoundTrip(long nanos) {
-        if (!rebased) { baseNanos = Math.min(baseNanos, nanos); }
+        if (!rebased) {
+            baseNanos = Math.min(baseNanos, nanos);
+        }
     }
 
     /** Ends a request that has transferred the given bytes, and adapts the window. */
@@ -127,20 +135,36 @@ private boolean rebased; private boolean congested;
         baseNanos = Math.min(baseNanos, roundTrip);
         long timelyNanos = baseNanos + baseNanos / 4 + TARGET_DELAY_NANOS;
         long observed = delivered - share.deliveredBefore;
+        bestBytesPerNano = Math.max(bestBytesPerNano, (double) bytes / roundTrip);
         double timelyBytes = (double) observed * timelyNanos / roundTrip;
-int fitting = (int) Math.min(timelyBytes, Math.min(MAX_BYTES, MAX_GROWTH_FACTOR * observed));
-if (observed >= minBytes && timelyBytes >= 2 * FAST_LINK_BYTES) { fast = true; fastAt = now; }
-fast &= now - fastAt < FAST_LINK_MEMORY_NANOS;
-if (roundTrip <= timelyNanos) {
-size = Math.max(size, fitting); pauseNanos = fast || pauseNanos < TARGET_DELAY_NANOS ? 0 : pauseNanos / 2; congested = false; return; }
-size = Math.min(size, Math.max(fast ? FAST_LINK_BYTES : minBytes, Math.max(size / 2, fitting)));
-boolean cannotShrink = !fast && (size == minBytes || bytes > size);
-// A large record is late even on an idle link, so longer pauses would not make it timely.
-long doubled = bytes <= MAX_GROWTH_FACTOR * (long) minBytes ? 2 * pauseNanos : 0;
-pauseNanos = cannotShrink && 2 * observed >= minBytes ? Math.min(MAX_PAUSE_NANOS, Math.max(doubled, 2 * (roundTrip - timelyNanos))) : 0;
-if (cannotShrink) { onCongested(roundTrip, now); } }
+        int fitting = (int) Math.min(timelyBytes, Math.min(MAX_BYTES, MAX_GROWTH_FACTOR * observed));
+        if (observed >= minBytes && timelyBytes >= 2 * FAST_LINK_BYTES) {
+            fast = true;
+            fastAt = now;
+        }
+        fast &= now - fastAt < FAST_LINK_MEMORY_NANOS;
+        if (roundTrip <= timelyNanos) {
+            size = Math.max(size, fitting);
+            pauseNanos = shorterPause();
+            congested = false;
+            return;
+        }
+        size = Math.min(size, Math.max(fast ? FAST_LINK_BYTES : minBytes, Math.max(size / 2, fitting)));
+        boolean cannotShrink = !fast && (size == minBytes || bytes > size);
+        // A large record is late even on an idle link. Only the rest of its delay is due to a queue.
+        long excess = roundTrip - Math.max(timelyNanos, (long) (bytes / bestBytesPerNano) + TARGET_DELAY_NANOS);
+        boolean isQueued = cannotShrink && excess > 0 && 2 * observed >= minBytes;
+        pauseNanos = isQueued ? Math.min(MAX_PAUSE_NANOS, 2 * Math.max(pauseNanos, excess)) : shorterPause();
+        if (cannotShrink) {
+            onCongested(roundTrip, now);
+        }
+    }
 
-private void onCongested(long roundTrip, long now) {
+    private long shorterPause() {
+        return fast || pauseNanos < TARGET_DELAY_NANOS ? 0 : pauseNanos / 2;
+    }
+
+    private void onCongested(long roundTrip, long now) {
         if (!congested) {
             congested = true;
             congestedSince = now;
@@ -148,7 +172,8 @@ private void onCongested(long roundTrip, long now) {
         }
         shortestWhileCongested = Math.min(shortestWhileCongested, roundTrip);
         if (now - congestedSince >= REBASE_AFTER_NANOS) {
-            baseNanos = shortestWhileCongested; rebased = true;
+            baseNanos = shortestWhileCongested;
+            rebased = true;
             congested = false;
         }
     }

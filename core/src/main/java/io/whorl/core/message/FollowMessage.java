@@ -41,7 +41,7 @@ public sealed interface FollowMessage extends ReplicaMessage {
     record FollowResponse(long request, ReplicaId replica, FollowResult result) implements FollowMessage, PeerResponse {
         @Override
         public long bytes() {
-            return MessageSizes.MESSAGE + MessageSizes.of(result.entries());
+            return result.bytes();
         }
 
         @Override
@@ -102,6 +102,8 @@ public sealed interface FollowMessage extends ReplicaMessage {
      * @param listFrom the first key of a listing's page; empty for the first page
      * @param mayWatch whether the follower sends a watch instead of another poll if this one returns a stamp and no changes
      * @param watched empty unless the query is a {@linkplain #watch watch}
+     * @param maxBytes if positive, the approximate limit on the result's records. An older node ignores it
+     * @param local as in {@link ReplicaMessage.Read}. The follower's node sets it
      */
     record FollowQuery(
             FollowMode mode,
@@ -113,7 +115,9 @@ public sealed interface FollowMessage extends ReplicaMessage {
             boolean values,
             byte[] listFrom,
             boolean mayWatch,
-            byte[] watched) {
+            byte[] watched,
+            int maxBytes,
+            boolean local) {
         /** The size of an entry of {@link #watched}: a partition in two bytes and its stamp in eight, big endian. */
         public static final int WATCHED_BYTES = Character.BYTES + Long.BYTES;
 
@@ -151,6 +155,60 @@ public sealed interface FollowMessage extends ReplicaMessage {
             if (!isWatchedSize(watched.length)) {
                 throw new IllegalArgumentException("a watch of " + watched.length + " bytes is no list of stamps");
             }
+        }
+
+        /** Creates a query that is not local, and leaves the size of its result to the replica. */
+        public FollowQuery(
+                FollowMode mode,
+                DotSet position,
+                DotSet floor,
+                FollowSource source,
+                long contextCursor,
+                byte[] prefix,
+                boolean values,
+                byte[] listFrom,
+                boolean mayWatch,
+                byte[] watched) {
+            this(mode, position, floor, source, contextCursor, prefix, values, listFrom, mayWatch, watched, 0, false);
+        }
+
+        /** Returns this query with the given {@link #maxBytes}. */
+        public FollowQuery withMaxBytes(int bytes) {
+            return new FollowQuery(
+                    mode,
+                    position,
+                    floor,
+                    source,
+                    contextCursor,
+                    prefix,
+                    values,
+                    listFrom,
+                    mayWatch,
+                    watched,
+                    bytes,
+                    local);
+        }
+
+        /** Returns this query with the given {@link #local}. */
+        public FollowQuery withLocal(boolean isLocal) {
+            return new FollowQuery(
+                    mode,
+                    position,
+                    floor,
+                    source,
+                    contextCursor,
+                    prefix,
+                    values,
+                    listFrom,
+                    mayWatch,
+                    watched,
+                    maxBytes,
+                    isLocal);
+        }
+
+        /** Returns the lower of the replica's limit and the follower's. */
+        public int limitBytes(int ofReplica) {
+            return maxBytes > 0 ? Math.min(maxBytes, ofReplica) : ofReplica;
         }
 
         /** Returns true if {@link #watched} can have this number of bytes. */
@@ -198,7 +256,9 @@ public sealed interface FollowMessage extends ReplicaMessage {
                     values,
                     listFrom,
                     mayWatch,
-                    watched);
+                    watched,
+                    maxBytes,
+                    local);
         }
     }
 
@@ -317,6 +377,11 @@ public sealed interface FollowMessage extends ReplicaMessage {
                 }
             }
             return newest;
+        }
+
+        /** Returns the approximate size of a message with this result. */
+        public long bytes() {
+            return MessageSizes.MESSAGE + MessageSizes.of(entries);
         }
 
         FollowResult mapDots(UnaryOperator<DotSet> mapper) {

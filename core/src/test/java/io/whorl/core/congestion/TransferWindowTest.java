@@ -39,10 +39,15 @@ class TransferWindowTest {
         assertThat(window.freeBytes()).isGreaterThan(4_000_000);
     }
 
-    @Test void a_stall_of_the_machine_neither_closes_nor_pauses_it_on_a_fast_link() { fill(4, 1, 1_000_000); fill(15, 400, 1_000_000);
-assertThat(window.freeBytes()).isGreaterThan(250_000); assertThat(window.pauseNanos(now)).isZero(); }
+    @Test
+    void a_stall_of_the_machine_neither_closes_nor_pauses_it_on_a_fast_link() {
+        fill(4, 1, 1_000_000);
+        fill(15, 400, 1_000_000);
+        assertThat(window.freeBytes()).isGreaterThan(250_000);
+        assertThat(window.pauseNanos(now)).isZero();
+    }
 
-@Test
+    @Test
     void small_responses_do_not_open_it() {
         for (int i = 0; i < 1_000; i++) {
             transfer(100, 1);
@@ -59,13 +64,16 @@ assertThat(window.freeBytes()).isGreaterThan(250_000); assertThat(window.pauseNa
     }
 
     @Test
-    void sends_a_record_that_exceeds_it_alone_and_pauses_afterwards() {
+    void sends_a_large_record_alone_and_pauses_only_if_it_was_queued() {
         window.onRoundTrip(MILLI);
         assertThat(window.admits(1_000_000)).isTrue();
         TransferWindow.WindowShare share = window.reserve(1_000_000, 0);
         assertThat(window.admits(1)).isFalse();
         window.complete(share, 1_000_000, 500 * MILLI);
-        assertThat(window.pauseNanos(500 * MILLI)).isPositive();
-        assertThat(window.pauseNanos(1_500 * MILLI)).isZero();
+        now = 500 * MILLI;
+        assertThat(window.pauseNanos(now)).isZero();
+
+        transfer(1_000_000, 1_000);
+        assertThat(window.pauseNanos(now)).isPositive();
     }
 }

@@ -43,14 +43,20 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
     static final int MAX_IN_FLIGHT = 256;
 
     /** Bounds the values that are read at once from either side. */
-    private static final long MAX_GROUP_BYTES = 4 << 20;
+    static final long MAX_GROUP_BYTES = 4 << 20;
+
+    private static final int MAX_PAGE_KEYS = 1_000;
 
     final Platform platform;
     private final BucketOptions options;
+    private final TransferWaves reads;
+    private final TransferWaves pages;
 
     MirroredBucket(Platform platform, BucketOptions options) {
         this.platform = platform;
         this.options = options;
+        this.reads = new TransferWaves(platform);
+        this.pages = new TransferWaves(platform);
     }
 
     /** Opens an existing bucket of values, sets or counters. */
@@ -137,6 +143,10 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
     }
 
     private CopyPage page(Scan<ByteBuffer, Versioned<V>> scan, Optional<String> after) {
+        return pages.read(MAX_PAGE_KEYS, keys -> readPage(scan.pageSize(keys), after), CopyPage::copies);
+    }
+
+    private CopyPage readPage(Scan<ByteBuffer, Versioned<V>> scan, Optional<String> after) {
         Page<ByteBuffer, Versioned<V>> page =
                 after.map(scan::after).orElse(scan).page();
         return new CopyPage(
@@ -148,7 +158,7 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
 
     /** Reads from every replica, and fails if one does not respond. */
     final List<KeyCopy> readFromAll(List<ByteBuffer> keys) {
-        return read(keys, ReadOptions.quorum(options.replicas()).strict());
+        return readInWaves(keys, ReadOptions.quorum(options.replicas()).strict());
     }
 
     /**
@@ -158,13 +168,22 @@ abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters
     final List<KeyCopy> readFromReachable(List<ByteBuffer> keys) {
         for (int quorum = options.replicas(); ; quorum--) {
             try {
-                return read(keys, ReadOptions.quorum(quorum).strict());
+                return readInWaves(keys, ReadOptions.quorum(quorum).strict());
             } catch (WhorlException e) {
                 if (quorum <= minReadQuorum(options) || !MirrorFailures.isTransient(e)) {
                     throw e;
                 }
             }
         }
+    }
+
+    private List<KeyCopy> readInWaves(List<ByteBuffer> keys, ReadOptions reading) {
+        List<KeyCopy> copies = new ArrayList<>(keys.size());
+        while (copies.size() < keys.size()) {
+            List<ByteBuffer> rest = keys.subList(copies.size(), keys.size());
+            copies.addAll(reads.read(rest.size(), count -> read(rest.subList(0, count), reading), wave -> wave));
+        }
+        return copies;
     }
 
     /** Returns the options of a write that takes the bucket's default expiry. */

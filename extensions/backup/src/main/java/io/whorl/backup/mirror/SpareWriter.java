@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -46,6 +48,8 @@ final class SpareWriter {
     private final String name;
     private final MirroredBucket<?> spare;
     private final WriteLedger ledger;
+    private final TransferWaves reads;
+    private final TransferWaves writes;
 
     /** What a write needs of its session. */
     interface WriteRules {
@@ -73,6 +77,8 @@ final class SpareWriter {
         this.name = name;
         this.spare = spare;
         this.ledger = ledger;
+        this.reads = new TransferWaves(spare.platform);
+        this.writes = new TransferWaves(spare.platform);
     }
 
     /**
@@ -124,23 +130,13 @@ final class SpareWriter {
 
     /** Step 1. The spare's values can be much larger than the new ones, so the entries are read first for their sizes. */
     List<InspectedKey> inspect(List<KeyCopy> copies) {
-        List<LedgerRead> reads = spare.forAll(copies, copy -> ledger.read(copy.key()));
-        List<InspectedKey> inspected = new ArrayList<>();
-        while (inspected.size() < copies.size()) {
-            List<Integer> group = MirroredBucket.firstGroup(
-                    indexes(inspected.size(), copies.size()),
-                    MirroredBucket.MAX_IN_FLIGHT,
-                    i -> reads.get(i).entry().bytes());
-            inspected.addAll(spare.forAll(
-                    group,
-                    i -> spare.inspect(copies.get(i).key())
-                            .thenApply(found -> new InspectedKey(
-                                    copies.get(i),
-                                    reads.get(i).entry(),
-                                    reads.get(i).context(),
-                                    found))));
-        }
-        return inspected;
+        List<LedgerRead> entries = spare.forAll(copies, copy -> ledger.read(copy.key()));
+        Function<Integer, CompletableFuture<InspectedKey>> inspection = i -> spare.inspect(
+                        copies.get(i).key())
+                .thenApply(found -> new InspectedKey(
+                        copies.get(i), entries.get(i).entry(), entries.get(i).context(), found));
+        return reads.forAll(
+                indexes(0, copies.size()), i -> entries.get(i).entry().bytes(), wave -> spare.forAll(wave, inspection));
     }
 
     private static List<Integer> indexes(int from, int to) {
@@ -165,9 +161,10 @@ final class SpareWriter {
                                                 key.entry().strays()),
                                         now),
                         key.entryContext()));
-        rules.requireLock();
-        List<Optional<DotSet>> written =
-                spare.forAll(keys, key -> spare.write(key.wanted(), key.found(), rules::sourceMillis));
+        List<Optional<DotSet>> written = writes.forAll(keys, key -> key.wanted().heapBytes(), wave -> {
+            rules.requireLock();
+            return spare.forAll(wave, key -> spare.write(key.wanted(), key.found(), rules::sourceMillis));
+        });
 
         Map<Boolean, List<Integer>> byOutcome = indexes(0, keys.size()).stream()
                 .collect(Collectors.partitioningBy(i -> written.get(i).isPresent()));

@@ -26,7 +26,8 @@ import java.util.function.ToLongBiFunction;
  * has a connection to the sender.
  */
 public final class SimulatedNetwork {
-    private static final int MAX_DIAGNOSTIC_BYTES = 2_000; private static final long MIN_LATENCY_NANOS = 50 * Kernel.MICRO;
+    private static final int MAX_DIAGNOSTIC_BYTES = 2_000;
+    private static final long MIN_LATENCY_NANOS = 50 * Kernel.MICRO;
     private static final long SHORT_DELAY_NANOS = 50 * Kernel.MILLI;
     private static final long MAX_DELAY_NANOS = 40 * Kernel.SECOND;
     /** The bounds of the time that one end of a connection needs to detect that the other end is unreachable. */
@@ -191,7 +192,8 @@ public final class SimulatedNetwork {
             return true;
         }
         // Values must take their time, but the wording of a diagnostic text must not change a run.
-int size = bytes.length > MAX_DIAGNOSTIC_BYTES ? bytes.length : traced.length; long latency = latency() + link.distance() + link.enqueue(size, kernel.now());
+        int size = bytes.length > MAX_DIAGNOSTIC_BYTES ? bytes.length : traced.length;
+        long latency = latency() + link.distance() + link.enqueue(size, kernel.now());
         if (random.chance(conditions.delay)) {
             countFault(FaultClass.DELAY);
             latency += Math.min(MAX_DELAY_NANOS, random.exponential(conditions.delayMean));

@@ -47,8 +47,6 @@ public final class NarrowLink {
         Duration limit = SLACK.plusSeconds(MAX_TIME_FACTOR * neededBytes / bytesPerSecond);
         long began = world.now();
         boolean ended = world.holdsWithin(limit, () -> isDone.getAsBoolean() || bytes() > maxBytes);
-        System.out.println("DBG " + work + " rate " + bytesPerSecond + " need " + neededBytes + " sent " + bytes()
-                + " ms " + (world.now() - began) / Kernel.MILLI);
         if (!ended || bytes() > maxBytes) {
             world.fail(
                     Checker.REPAIR_TRAFFIC,

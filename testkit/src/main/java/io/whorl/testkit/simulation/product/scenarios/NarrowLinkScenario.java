@@ -213,8 +213,6 @@ public final class NarrowLinkScenario implements Scenario {
         world.home().platform().join(reads);
         times.sort(null);
         long median = times.get((times.size() - 1) / 2);
-        System.out.println(
-                "DBG median " + median / Kernel.MILLI + " max " + times.get(times.size() - 1) / Kernel.MILLI);
         if (median > MAX_READ_TIME.toNanos()) {
             world.fail(
                     Checker.LATE_OUTCOME,
