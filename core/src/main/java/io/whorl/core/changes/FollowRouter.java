@@ -165,7 +165,8 @@ public final class FollowRouter {
     }
 
     private void ask(
-            NodeId node, RequestParameters parameters, FollowQuery query, long receivedAt, FollowResponder responder) {
+            NodeId node, RequestParameters parameters, FollowQuery asked, long receivedAt, FollowResponder responder) {
+        FollowQuery query = asked.withLocal(parameters.isLocal());
         long fingerprint = parameters.bucket().fingerprint();
         if (node.equals(shard.self())) {
             service.serve(parameters.replicaId(), fingerprint, shard.epoch(), query, receivedAt, responder);

@@ -169,7 +169,9 @@ final class FollowService {
     }
 
     private void read(ReplicaId id, Replica replica, FollowQuery query, FollowResponder outcome) {
-        if (replica != null && replica.health() != ReplicaHealth.HEALTHY) {
+        if (replica != null
+                && replica.health() != ReplicaHealth.HEALTHY
+                && !(query.local() && replica.isCaughtUpWithZone())) {
             boolean quarantined = replica.health().isQuarantined();
             outcome.onRejected(
                     quarantined ? RejectionReason.IN_DOUBT : RejectionReason.NOT_CAUGHT_UP, replica.unhealthyReason());

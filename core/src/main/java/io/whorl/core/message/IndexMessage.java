@@ -34,6 +34,7 @@ public sealed interface IndexMessage extends ReplicaMessage {
      * @param count null unless the keys are counted instead of listed. The range's limit then applies to all partitions
      *     of a lane together
      * @param despiteStop as in {@link ReplicaMessage.Read}, for all of the partitions
+     * @param local as in {@link ReplicaMessage.Read}
      */
     record ScanIndex(
             long request,
@@ -44,7 +45,8 @@ public sealed interface IndexMessage extends ReplicaMessage {
             CandidateRange range,
             long timeoutNanos,
             CountQuery count,
-            boolean despiteStop)
+            boolean despiteStop,
+            boolean local)
             implements IndexMessage, PeerRequest {
 
         @Override
@@ -60,7 +62,16 @@ public sealed interface IndexMessage extends ReplicaMessage {
             return ofLane.isEmpty()
                     ? Optional.empty()
                     : Optional.of(new ScanIndex(
-                            request, bucket, fingerprint, index, ofLane, range, timeoutNanos, count, despiteStop));
+                            request,
+                            bucket,
+                            fingerprint,
+                            index,
+                            ofLane,
+                            range,
+                            timeoutNanos,
+                            count,
+                            despiteStop,
+                            local));
         }
 
         @Override

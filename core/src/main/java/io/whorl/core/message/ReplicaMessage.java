@@ -41,6 +41,7 @@ public sealed interface ReplicaMessage extends Message
      *     the values to verify the record; a replica may ignore it
      * @param despiteStop true if a replica may respond although it has stopped serving reads for a move, because the
      *     requester has made a {@code HandoverCheck}. An older node ignores it
+     * @param local true for a local quorum, for which a replica needs only the writes of its zone. An older node ignores it
      */
     record Read(
             long request,
@@ -51,7 +52,8 @@ public sealed interface ReplicaMessage extends Message
             boolean strict,
             long timeoutNanos,
             boolean presenceOnly,
-            boolean despiteStop)
+            boolean despiteStop,
+            boolean local)
             implements ReplicaRequest {
         /** Creates a request for a verified record. */
         public Read(
@@ -62,7 +64,7 @@ public sealed interface ReplicaMessage extends Message
                 boolean values,
                 boolean strict,
                 long timeoutNanos) {
-            this(request, replica, fingerprint, key, values, strict, timeoutNanos, false, false);
+            this(request, replica, fingerprint, key, values, strict, timeoutNanos, false, false, false);
         }
 
         @Override
@@ -715,6 +717,7 @@ public sealed interface ReplicaMessage extends Message
      * @param descending true to start at the end of the range; requires cluster level 7
      * @param count if not null, the replica responds with a {@link CountReport} instead of keys. An older node ignores it
      * @param despiteStop as in {@link Read}
+     * @param local as in {@link Read}
      * @param maxValueBytes if positive, the response ends before the specific key whose values exceed this total, even if
      *     that is the first. With 0, and on an older node, it ends behind the key that exceeds a default limit
      */
@@ -732,6 +735,7 @@ public sealed interface ReplicaMessage extends Message
             boolean descending,
             CountQuery count,
             boolean despiteStop,
+            boolean local,
             int maxValueBytes)
             implements ReplicaRequest {
         @Override

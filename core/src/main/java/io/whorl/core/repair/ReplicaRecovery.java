@@ -30,12 +30,16 @@ import org.slf4j.LoggerFactory;
  * enough: writes that only the excluded node has are not guaranteed to be visible then.
  *
  * <p>Once the cluster permits local writes, the replica also needs a majority of its own zone, as far as that has peers.
+ * After a power loss, that majority alone lets it serve local reads, which must not depend on other zones.
  *
  * <p>See the sections on crashes and quarantine in docs/internals/replication.md.
  */
 public final class ReplicaRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRecovery.class);
     private static final int MAX_ENTRIES_PER_STEP = 256;
+
+    /** How long local reads wait for the other zones, which may have writes that the whole zone has lost. */
+    private static final long OTHER_ZONES_NANOS = 1_000_000_000L;
 
     private final ReplicaContext shard;
     private final AntiEntropy antiEntropy;
@@ -50,6 +54,7 @@ public final class ReplicaRecovery {
         boolean salvaging;
         boolean stepScheduled;
         boolean lossAccepted;
+        boolean hasWaitedForOtherZones;
 
         RecoveryProgress(Replica replica) {
             this.replica = replica;
@@ -67,8 +72,13 @@ public final class ReplicaRecovery {
         replicas.put(replica.id(), replica);
         if (replica.health() == ReplicaHealth.BEHIND) {
             shard.meters().add(Counter.REPLICAS_BEHIND);
-            recoveries.put(replica.id(), new RecoveryProgress(replica));
+            RecoveryProgress recovery = new RecoveryProgress(replica);
+            recoveries.put(replica.id(), recovery);
             antiEntropy.verify(replica.id());
+            shard.schedule(OTHER_ZONES_NANOS, () -> {
+                recovery.hasWaitedForOtherZones = true;
+                onResponse(replica.id());
+            });
         }
     }
 
@@ -212,6 +222,8 @@ public final class ReplicaRecovery {
             scheduleStep(recovery);
         } else if (enough) {
             finish(recovery);
+        } else if (recovery.hasWaitedForOtherZones && hasWritesOfZone(recovery)) {
+            replica.markCaughtUpWithZone();
         }
     }
 

@@ -56,6 +56,7 @@ public final class Replica implements SyncScheduler.Participant {
     private final long fingerprint;
     private final ReplicaStore store;
     private final HealthTracker healthTracker;
+    private boolean caughtUpWithZone;
     private final DotGenerator dots;
     private final KeyWriter keyWriter;
     private final RemovalWriter removalWriter;
@@ -251,12 +252,26 @@ public final class Replica implements SyncScheduler.Participant {
         return healthTracker.isReadable();
     }
 
-    /** Returns true if the replica is certain to have every write that it ever acknowledged. */
-    public boolean servesStrictReads() {
+    /**
+     * Returns true if the replica is certain to have every write that it ever acknowledged.
+     *
+     * @param local true if only the writes matter that a local quorum has acknowledged, and that the zone still has
+     */
+    public boolean servesStrictReads(boolean local) {
         if (bugs.has(PlantedBug.STRICT_READ_BEFORE_CAUGHT_UP)) {
             return true;
         }
-        return health() == ReplicaHealth.HEALTHY;
+        return health() == ReplicaHealth.HEALTHY || (local && isCaughtUpWithZone());
+    }
+
+    /** Returns true if the replica is behind after a power loss, but only as far as other zones are concerned. */
+    public boolean isCaughtUpWithZone() {
+        return caughtUpWithZone && health() == ReplicaHealth.BEHIND;
+    }
+
+    /** Lets a replica that is behind serve local reads, until the node stops. */
+    public void markCaughtUpWithZone() {
+        caughtUpWithZone = true;
     }
 
     /** Returns true if the replica is in the same state as a newly opened, empty one. */

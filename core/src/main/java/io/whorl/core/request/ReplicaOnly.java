@@ -26,7 +26,7 @@ public record ReplicaOnly(long epoch, long lineage) {
                 && params.slots(shard).isReader(shard.self())
                 && !shard.hasStopped(params.replicaId().partition())
                 && replica.isPresent()
-                && (!params.strict() || replica.get().servesStrictReads());
+                && (!params.strict() || replica.get().servesStrictReads(params.isLocal()));
         if (!serves) {
             return null;
         }

@@ -6,6 +6,7 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.PeerRequest;
 import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
@@ -108,7 +109,7 @@ final class ReplicaAccess {
         }
         try {
             if (replica.health().compareTo(worstHealth) <= 0
-                    || (worstHealth == ReplicaHealth.HEALTHY && replica.servesStrictReads())) {
+                    || (worstHealth == ReplicaHealth.HEALTHY && replica.servesStrictReads(isLocalRead(request)))) {
                 action.apply(replica);
                 return true;
             } else if (replica.quarantineReason().isPresent()) {
@@ -128,6 +129,11 @@ final class ReplicaAccess {
             }
         }
         return false;
+    }
+
+    private static boolean isLocalRead(PeerRequest request) {
+        return (request instanceof ReplicaMessage.Read read && read.local())
+                || (request instanceof ReplicaMessage.ScanKeys scan && scan.local());
     }
 
     void rejectNotReplicaNode(Delivery delivery, PeerRequest request) {

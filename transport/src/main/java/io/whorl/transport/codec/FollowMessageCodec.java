@@ -52,6 +52,8 @@ final class FollowMessageCodec {
                 .setValues(query.values())
                 .setListFrom(FieldCodec.bytes(query.listFrom()))
                 .setMayWatch(query.mayWatch())
+                .setMaxBytes(query.maxBytes())
+                .setLocal(query.local())
                 .setWatched(FieldCodec.bytes(query.watched()));
         return query.source() == null ? out : out.setSource(encode(query.source()));
     }
@@ -74,7 +76,9 @@ final class FollowMessageCodec {
                         m.getValues(),
                         m.getListFrom().toByteArray(),
                         m.getMayWatch(),
-                        m.getWatched().toByteArray()));
+                        m.getWatched().toByteArray(),
+                        m.getMaxBytes(),
+                        m.getLocal()));
     }
 
     private static Wire.FollowAnswer.Builder encode(FollowMessage.FollowResponse m) {

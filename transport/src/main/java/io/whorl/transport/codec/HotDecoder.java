@@ -382,7 +382,8 @@ public final class HotDecoder {
                         number6 != 0,
                         number7,
                         number8 != 0,
-                        number9 != 0);
+                        number9 != 0,
+                        number11 != 0);
             case HotEncoder.READ_ANSWER -> new ReadResponse(number1, replica, record(start3, end3), dots(start4, end4));
             case HotEncoder.REPLICATE -> replicate(replica);
             case HotEncoder.FORWARD ->

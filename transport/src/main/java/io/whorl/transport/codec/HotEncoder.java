@@ -188,6 +188,7 @@ final class HotEncoder {
                 + flagSize(m.values())
                 + flagSize(m.presenceOnly())
                 + flagSize(m.despiteStop())
+                + flagSize(m.local())
                 + flagSize(m.strict())
                 + varintSize(m.timeoutNanos());
     }
@@ -201,6 +202,7 @@ final class HotEncoder {
         varint(out, 7, m.timeoutNanos());
         varint(out, 8, m.presenceOnly() ? 1 : 0);
         varint(out, 9, m.despiteStop() ? 1 : 0);
+        varint(out, 11, m.local() ? 1 : 0);
     }
 
     private static void readAnswer(ByteWriter out, ReadResponse m) {

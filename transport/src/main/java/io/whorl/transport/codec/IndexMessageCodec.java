@@ -38,6 +38,7 @@ final class IndexMessageCodec {
                 .setDescending(m.range().descending())
                 .setMaxEntries(m.range().maxEntries())
                 .setDespiteStop(m.despiteStop())
+                .setLocal(m.local())
                 .setTimeoutNanos(m.timeoutNanos());
         if (m.count() != null) {
             scan.setCount(ReplicaMessageCodec.encode(m.count()));
@@ -95,7 +96,8 @@ final class IndexMessageCodec {
                         m.getMaxEntries()),
                 m.getTimeoutNanos(),
                 m.hasCount() ? ReplicaMessageCodec.decode(m.getCount()) : null,
-                m.getDespiteStop());
+                m.getDespiteStop(),
+                m.getLocal());
     }
 
     private static ScanIndexResponse decode(Wire.ScanIndexAnswer m) {

@@ -176,6 +176,7 @@ final class ReplicaMessageCodec {
                 .setDescending(m.descending())
                 .setMaxValueBytes(m.maxValueBytes())
                 .setDespiteStop(m.despiteStop())
+                .setLocal(m.local())
                 .setTimeoutNanos(m.timeoutNanos());
         if (m.to() != null) {
             scan.setTo(FieldCodec.bytes(m.to()));
@@ -259,6 +260,7 @@ final class ReplicaMessageCodec {
                 .setValues(m.values())
                 .setPresenceOnly(m.presenceOnly())
                 .setDespiteStop(m.despiteStop())
+                .setLocal(m.local())
                 .setStrict(m.strict())
                 .setTimeoutNanos(m.timeoutNanos());
     }
@@ -293,6 +295,7 @@ final class ReplicaMessageCodec {
                 m.getDescending(),
                 m.hasCount() ? decode(m.getCount()) : null,
                 m.getDespiteStop(),
+                m.getLocal(),
                 FieldCodec.nonNegative(m.getMaxValueBytes(), "a number of bytes"));
     }
 
@@ -325,7 +328,8 @@ final class ReplicaMessageCodec {
                 m.getStrict(),
                 m.getTimeoutNanos(),
                 m.getPresenceOnly(),
-                m.getDespiteStop());
+                m.getDespiteStop(),
+                m.getLocal());
     }
 
     private static ReadResponse decode(Wire.ReadAnswer m) {

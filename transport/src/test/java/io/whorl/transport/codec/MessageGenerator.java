@@ -99,7 +99,7 @@ public final class MessageGenerator {
     private final SplittableRandom random;
     private final List<Supplier<Message>> kinds = List.of(
             () -> new ReplicaMessage.Read(
-                    number(), replica(), number(), bytes(), flag(), flag(), positive(), flag(), flag()),
+                    number(), replica(), number(), bytes(), flag(), flag(), positive(), flag(), flag(), flag()),
             () -> new ReplicaMessage.ReadResponse(number(), replica(), record(), dots()),
             this::replicate,
             this::acknowledge,
@@ -135,6 +135,7 @@ public final class MessageGenerator {
                     flag(),
                     flag() ? null : new ReplicaMessage.CountQuery(flag(), number()),
                     flag(),
+                    flag(),
                     upTo(1 << 20)),
             () -> new ReplicaMessage.ReplicateAll(
                     number(), replica(), number(), entriesInOrder(), dots(), positive(), flag()),
@@ -157,6 +158,7 @@ public final class MessageGenerator {
                     new CandidateRange(bytes(), flag() ? null : bytes(), flag(), upTo(100)),
                     positive(),
                     flag() ? null : new ReplicaMessage.CountQuery(flag(), number()),
+                    flag(),
                     flag()),
             () -> new IndexMessage.ScanIndexResponse(
                     number(),
@@ -180,7 +182,9 @@ public final class MessageGenerator {
                             flag(),
                             bytes(),
                             flag(),
-                            new byte[FollowQuery.WATCHED_BYTES * upTo(3)])),
+                            new byte[FollowQuery.WATCHED_BYTES * upTo(3)],
+                            upTo(1 << 20),
+                            flag())),
             () -> new FollowMessage.FollowResponse(
                     number(),
                     replica(),

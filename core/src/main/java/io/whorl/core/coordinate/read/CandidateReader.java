@@ -105,7 +105,7 @@ public final class CandidateReader {
         if (replica.isEmpty()) {
             return RejectionReason.IN_DOUBT;
         }
-        if (!replica.get().servesStrictReads()) {
+        if (!replica.get().servesStrictReads(scan.local())) {
             return RejectionReason.NOT_CAUGHT_UP;
         }
         return StorageFailure.getUnlessQuarantined(() -> read(replica.get()), StorageFailure::rejectionReason);

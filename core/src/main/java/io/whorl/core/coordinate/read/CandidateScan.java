@@ -243,7 +243,8 @@ public final class CandidateScan implements InFlightRequest {
                 range,
                 params.remainingNanos(shard),
                 counts ? new ReplicaMessage.CountQuery(countsKeys, shard.clock().lower()) : null,
-                despiteStop);
+                despiteStop,
+                params.isLocal());
     }
 
     private void send(NodeId node, ScanIndex request) {

@@ -26,10 +26,13 @@ final class CatchUpForecast {
         if (bugs.has(PlantedBug.CATCH_UP_NOT_AWAITED)) {
             return false;
         }
-        ReplicaSlots slots = shard.slots(params.replicaId(), params.bucket()).slots();
+        ReplicaSlots slots = params.isLocal()
+                ? params.slots(shard)
+                : shard.slots(params.replicaId(), params.bucket()).slots();
         long expectedPeers = slots.readers().stream()
                 .filter(node -> !node.equals(behind) && shard.peers().isExpected(node))
                 .count();
-        return expectedPeers >= slots.sourcesForCatchUp(behind) && 2 * delayNanos < params.remainingNanos(shard);
+        int requiredPeers = params.isLocal() ? slots.sourcesInZone(behind) : slots.sourcesForCatchUp(behind);
+        return expectedPeers >= requiredPeers && 2 * delayNanos < params.remainingNanos(shard);
     }
 }

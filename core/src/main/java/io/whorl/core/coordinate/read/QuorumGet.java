@@ -404,7 +404,8 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
                 params.strict(),
                 params.remainingNanos(shard),
                 isPresenceOnly(),
-                HandoverCheck.isConfirmed(handover));
+                HandoverCheck.isConfirmed(handover),
+                params.isLocal());
         SendResult result = shard.send(node, read);
         overloaded |= result == SendResult.FULL;
         return result == SendResult.SENT;
@@ -429,7 +430,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         } else if (localReplica.isEmpty()) {
             lastRejection = "this node's replica is not complete";
             replace(self);
-        } else if (params.strict() && !localReplica.get().servesStrictReads()) {
+        } else if (params.strict() && !localReplica.get().servesStrictReads(params.isLocal())) {
             lastRejection = localReplica.get().unhealthyReason();
             catchingUp = self;
             replace(self);

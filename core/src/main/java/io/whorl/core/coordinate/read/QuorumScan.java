@@ -343,6 +343,7 @@ public final class QuorumScan implements InFlightRequest {
                                 !seenSetOnly, shard.clock().lower())
                         : null,
                 HandoverCheck.isConfirmed(handover),
+                params.isLocal(),
                 range.maxValueBytes());
         if (!(next.equals(shard.self()) ? scanLocally(scan) : send(next, scan))) {
             return askNext();
@@ -370,7 +371,7 @@ public final class QuorumScan implements InFlightRequest {
             lastRejection = "this node's replica is not complete";
             return false;
         }
-        if (!localReplica.get().servesStrictReads()) {
+        if (!localReplica.get().servesStrictReads(params.isLocal())) {
             lastRejection = localReplica.get().unhealthyReason();
             catchingUp = shard.self();
             return false;
