@@ -206,7 +206,8 @@ public final class RequestFailures {
                         + (params.zones() > 1
                                 ? "The write asks for " + params.zones() + " zones: restore the link to a zone that"
                                         + " is away, or write without zones(...)"
-                                : "Bring the node back online, or abort its move")
+                                : "The cluster aborts that node's move within seconds if a majority of the"
+                                        + " voters is up, so retry")
                         + (params.allowsSingleReplica() || params.isLocal() ? "" : ", or use a sloppy quorum"));
     }
 
