@@ -4,6 +4,7 @@ import io.whorl.api.Outcome;
 import io.whorl.core.config.InboxLimits;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.RequestFailures;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.PeerRequest;
@@ -49,6 +50,9 @@ public final class Inbox<Q extends InboxRequest<?>> {
     private final AtomicInteger queuedRejections = new AtomicInteger();
     private final AtomicInteger queuedRequests = new AtomicInteger();
     private final DrainRate rate = new DrainRate();
+
+    /** When a request was first rejected since the lane last took one; null if none was. */
+    private volatile Long fullSince;
 
     /** Enforces the deadlines of callers' requests that wait for the lane or for admission. */
     public final DeadlineWatcher deadlines;
@@ -169,6 +173,9 @@ public final class Inbox<Q extends InboxRequest<?>> {
     }
 
     private void release(int requests, long size) {
+        if (fullSince != null) {
+            fullSince = null;
+        }
         queuedBytes.addAndGet(-size);
         rate.recordDeparture(
                 lane.nanoTime(), requests, queuedMessages.addAndGet(-requests) > 0 || queuedRequests.get() > 0);
@@ -196,9 +203,18 @@ public final class Inbox<Q extends InboxRequest<?>> {
                 });
         if (delivery.message() instanceof ReplicaMessage.ForwardRequest forward) {
             rejectForward(delivery, forward);
-        } else if (delivery.message() instanceof PeerRequest request && request.request() != 0) {
+        } else if (delivery.message() instanceof PeerRequest request && request.request() != 0 && !isStuck()) {
             rejectOverloaded(delivery, request);
         }
+    }
+
+    /** A lane that hangs must fall silent. Its peers would wait for ever for one that reports an overload. */
+    private boolean isStuck() {
+        Long since = fullSince;
+        if (since == null) {
+            fullSince = lane.nanoTime();
+        }
+        return since != null && lane.nanoTime() - since >= PeerMonitor.SILENCE_NANOS;
     }
 
     private void rejectOverloaded(Delivery delivery, PeerRequest request) {

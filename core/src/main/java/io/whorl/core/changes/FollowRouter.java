@@ -29,8 +29,6 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -146,22 +144,15 @@ public final class FollowRouter {
         }
     }
 
-    /** Returns the reachable replica nodes: this node, the previous source, this zone, and unresponsive nodes last. */
+    /** Returns the reachable replica nodes: this node, the previous source, this zone, and sick nodes last. */
     private List<NodeId> candidates(RequestParameters parameters, FollowSource previous) {
-        List<NodeId> nodes = new ArrayList<>(parameters.keySlots(shard).nearestReaders());
-        nodes.removeIf(node -> !shard.isReachable(node));
-        nodes.sort(Comparator.comparingInt(node -> rank(node, previous)));
+        List<NodeId> nodes = shard.readersByHealth(parameters);
+        // A change of the source is costly, so a short delay is no reason for one.
+        NodeId source = previous == null ? shard.self() : previous.node();
+        if (!source.equals(shard.self()) && !shard.peers().isUnfitToLead(source) && nodes.remove(source)) {
+            nodes.add(nodes.contains(shard.self()) ? 1 : 0, source);
+        }
         return nodes;
-    }
-
-    private int rank(NodeId node, FollowSource previous) {
-        if (node.equals(shard.self())) {
-            return 0;
-        }
-        if (remote.isUnresponsive(node)) {
-            return 3;
-        }
-        return previous != null && node.equals(previous.node()) ? 1 : 2;
     }
 
     private void ask(

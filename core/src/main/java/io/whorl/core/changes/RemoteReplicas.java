@@ -11,9 +11,7 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Transport.SendResult;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -31,9 +29,6 @@ final class RemoteReplicas {
 
     /** By request id, and therefore oldest first. */
     private final TreeMap<Long, SentQuery> inFlight = new TreeMap<>();
-
-    /** The nodes that have let a query time out, and have not responded to any since. */
-    private final Set<NodeId> unresponsive = new TreeSet<>();
 
     private boolean ticking;
 
@@ -53,6 +48,10 @@ final class RemoteReplicas {
             responder.onRejected(RejectionReason.OVERLOADED, "too many polls are in flight");
             return;
         }
+        // A poll is meant to wait, so it says nothing about the node's health.
+        if (!query.isParkable()) {
+            shard.peers().monitor().onRequest(node, request, id.partition(), false);
+        }
         if (shard.send(node, new FollowMessage.Follow(request, id, fingerprint, query)) != SendResult.SENT) {
             responder.onRejected(RejectionReason.CLOSING, "node " + node + " cannot be reached");
             return;
@@ -60,10 +59,6 @@ final class RemoteReplicas {
         long extraNanos = query.isParkable() ? FollowService.PARK_NANOS : transferNanos;
         inFlight.put(request, new SentQuery(node, shard.now() + extraNanos + RESPONSE_NANOS, responder));
         scheduleTick();
-    }
-
-    boolean isUnresponsive(NodeId node) {
-        return unresponsive.contains(node);
     }
 
     /** Completes the query that a response or a rejection belongs to, if there is one. */
@@ -78,7 +73,7 @@ final class RemoteReplicas {
             }
             return;
         }
-        unresponsive.remove(from);
+
         if (response instanceof FollowMessage.FollowResponse served) {
             sent.responder.onResult(served.result());
         } else if (response instanceof ReplicaMessage.RequestRejected rejection) {
@@ -96,7 +91,9 @@ final class RemoteReplicas {
             shard.schedule(FollowService.TICK_NANOS, () -> {
                 ticking = false;
                 long now = shard.now();
-                abandon(sent -> now - sent.deadline >= 0 || !shard.isReachable(sent.node));
+                abandon(sent -> now - sent.deadline >= 0
+                        || !shard.isReachable(sent.node)
+                        || shard.peers().monitor().isSilent(sent.node));
                 scheduleTick();
             });
         }
@@ -106,7 +103,7 @@ final class RemoteReplicas {
         List<SentQuery> lost = new ArrayList<>();
         inFlight.values().removeIf(sent -> isLost.test(sent) && lost.add(sent));
         for (SentQuery sent : lost) {
-            unresponsive.add(sent.node);
+
             sent.responder.onRejected(RejectionReason.CLOSING, "node " + sent.node + " has not responded");
         }
     }

@@ -14,15 +14,13 @@ import java.util.TreeMap;
 /**
  * Asks every other replica node for the {@link CoordinatorRole}, until each has granted it or is passed over. A node that
  * responds at all, even that it is overloaded, is never passed over.
- *
- * <p>Silence is measured in the delays of this round's own timers, so a pause of this node counts against no peer.
  */
 final class ClaimRound implements InFlightRequest {
     /** A claim that has no response this long after it was due is sent again. */
     private static final long RESEND_NANOS = 200_000_000L;
 
-    /** A peer that sends other messages, but no response, is passed over after this time. It may not hear this node. */
-    private static final long MAX_UNANSWERED_NANOS = 3_000_000_000L;
+    /** A round that no write waits for is given up after this time. */
+    private static final long MAX_UNUSED_NANOS = 6_000_000_000L;
 
     private final ShardContext shard;
     private final CoordinatorRole role;
@@ -49,10 +47,10 @@ final class ClaimRound implements InFlightRequest {
     private boolean hasPassedOver;
     private DotSet seenByPeers = DotSet.empty();
 
-    /** The times are values of {@link #waitedNanos}. */
     private static final class AwaitedPeer {
-        long respondedAt;
+        /** A value of {@link ClaimRound#waitedNanos}. */
         long sendAt;
+
         boolean wasAsked;
     }
 
@@ -93,7 +91,7 @@ final class ClaimRound implements InFlightRequest {
         delayNanos = PollBackoff.nextDelay(delayNanos);
         timer = shard.schedule(delayNanos, this::poll);
         awaited.entrySet().removeIf(entry -> !ask(entry.getKey(), entry.getValue()));
-        if (waitedNanos > 2 * MAX_UNANSWERED_NANOS && !role.hasWrites()) {
+        if (waitedNanos > MAX_UNUSED_NANOS && !role.hasWrites()) {
             giveUp();
         } else {
             decide();
@@ -106,7 +104,7 @@ final class ClaimRound implements InFlightRequest {
         if (!peers.isConnected(node)) {
             // A node that has begun to close has completed its updates, but perhaps after the other grants.
             isValid &= !peer.wasAsked;
-            return peers.mayBeServing(node) && !isSilent(node, peer);
+            return peers.mayBeServing(node) && waitedNanos < PeerHealth.MAX_ARRIVAL_NANOS + peers.roundTripNanos(node);
         }
         if (!peers.supportsWriteOrder(node)) {
             return false;
@@ -117,21 +115,9 @@ final class ClaimRound implements InFlightRequest {
             peer.wasAsked = true;
             peer.sendAt = waitedNanos + RESEND_NANOS + peers.roundTripNanos(node);
         }
-        boolean passesOver = !peers.mayBeServing(node) || isSilent(node, peer);
+        boolean passesOver = !peers.mayBeServing(node);
         hasPassedOver |= passesOver;
         return !passesOver;
-    }
-
-    private boolean isSilent(NodeId node, AwaitedPeer peer) {
-        PeerHealth peers = shard.peers();
-        long unansweredNanos = waitedNanos - peer.respondedAt - peers.roundTripNanos(node);
-        boolean isSilent = unansweredNanos >= MAX_UNANSWERED_NANOS
-                || Math.min(unansweredNanos, peers.silenceNanos(node)) >= ReachabilityChecks.TIMEOUT_NANOS;
-        if (isSilent) {
-            // The claims of other replicas then pass over the node at once.
-            peers.onTimeout(node, shard.now() - unansweredNanos);
-        }
-        return isSilent;
     }
 
     @Override
@@ -146,7 +132,7 @@ final class ClaimRound implements InFlightRequest {
             seenByPeers = seenByPeers.join(grant.seen());
             decide();
         } else {
-            peer.respondedAt = waitedNanos;
+
             peer.sendAt = waitedNanos;
         }
     }

@@ -138,9 +138,19 @@ public final class CoordinatorRoles {
     public boolean mayBeWith(NodeId peer, RequestParameters params) {
         List<NodeId> candidates = params.keySlots(shard).updateCoordinators();
         CoordinatorRole role = roles.isEmpty() ? null : roles.get(OrderScope.of(params));
-        return isFirstServing(peer, candidates)
+        return (isFirstServing(peer, candidates) && (role != null || mayLeadUnannounced(peer)))
                 || (role != null && role.mayBeWith(peer))
                 || isInTransition(params, candidates);
+    }
+
+    /**
+     * Returns false if the peer would have claimed a role from this node first. An older release makes no claims. With zones, the
+     * first coordinator needs none, and that of local updates asks only its own zone.
+     */
+    private boolean mayLeadUnannounced(NodeId peer) {
+        return !shard.peers().supportsWriteOrder(peer)
+                || !shard.state().zoneOf(peer).isEmpty()
+                || !shard.zone().isEmpty();
     }
 
     private boolean isFirstServing(NodeId peer, List<NodeId> candidates) {

@@ -1,80 +1,52 @@
 package io.whorl.core.coordinate;
 
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.spi.Lane;
 
 /**
- * What one shard knows about the responsiveness of the other nodes. It combines the node's failure detector with the
- * timeouts and latencies of the shard's own requests. Coordinators use it to choose which nodes to ask first, and how
- * long to wait. Confined to the shard's lane.
+ * What coordinators know about the other nodes. It combines the node's connections, its failure detector and its
+ * {@link PeerMonitor}, and has no state of its own.
  */
 public final class PeerHealth {
+    /** How long a request waits for a peer that {@linkplain #isArriving may be about to connect}. */
+    public static final long MAX_ARRIVAL_NANOS = 1_000_000_000L;
+
     /** A peer that has sent nothing for this long is quiet. */
     private static final long QUIET_NANOS = 1_500_000_000L;
 
-    private final Lane lane;
     private final PeerNetwork network;
-    private final SilentPeers silentPeers = new SilentPeers();
-    private final PeerLatencies readLatencies = new PeerLatencies();
-    private final PeerLatencies writeLatencies = new PeerLatencies();
+    private final PeerMonitor monitor;
 
-    /** @param network the node's connections and failure detector */
-    public PeerHealth(Lane lane, PeerNetwork network) {
-        this.lane = lane;
+    public PeerHealth(PeerNetwork network) {
         this.network = network;
+        this.monitor = network.monitor();
     }
 
-    /** Records that a message has arrived from the peer. */
-    public void onMessage(NodeId peer) {
-        silentPeers.onMessage(peer, lane.nanoTime());
+    public PeerMonitor monitor() {
+        return monitor;
     }
 
-    void onDisconnected(NodeId peer) {
-        silentPeers.onDisconnected(peer);
-    }
-
-    /** Takes a latency sample if the response belongs to a request that is being timed. */
-    void onResponse(NodeId peer, long requestNumber) {
-        long now = lane.nanoTime();
-        readLatencies.onResponse(peer, requestNumber, now);
-        writeLatencies.onResponse(peer, requestNumber, now);
-    }
-
-    /**
-     * Records that the peer has not responded in time, and has it probed. The peer is {@linkplain #isSilent silent}
-     * until its next message.
-     */
-    public void onTimeout(NodeId peer, long sentAt) {
-        silentPeers.onTimeout(peer, sentAt, lane.nanoTime());
+    /** Has the failure detector probe a peer that has let a request time out. */
+    public void onTimeout(NodeId peer) {
         network.probe(peer);
     }
 
-    /**
-     * Returns true if the peer is suspected, or has sent nothing since a request to it timed out. Such a peer is asked
-     * last.
-     */
-    public boolean isSilent(NodeId peer) {
-        return silentPeers.isSilent(peer) || network.isSuspected(peer);
-    }
-
-    /**
-     * Returns true if the peer is suspected, or if requests to it have timed out recently and it has sent nothing for a
-     * second or more.
-     *
-     * <p>All members soon agree on which peers are unresponsive. They need not agree on which are {@linkplain #isSilent
-     * silent}: a request may have had less time than a round trip takes, and a node that asks a peer last may never
-     * hear from it.
-     */
+    /** Returns true if the peer is suspected or silent. */
     public boolean isUnresponsive(NodeId peer) {
-        return silentPeers.isLongSilent(peer, lane.nanoTime()) || network.isSuspected(peer);
+        return monitor.isSilent(peer) || network.isSuspected(peer);
+    }
+
+    /** Returns true if the next replica node should coordinate updates, or write registers, in place of the peer. */
+    public boolean isUnfitToLead(NodeId peer) {
+        return monitor.isStalling(peer) || network.isSuspected(peer);
     }
 
     /**
-     * Returns true if the peer is unresponsive or quiet, so that it may be on the other side of a network partition.
+     * Returns true if the peer has stopped responding, or is suspected or quiet, so that it may be paused or on the other side of a network partition.
      */
     public boolean isUncertain(NodeId peer) {
-        return isUnresponsive(peer) || network.isQuiet(peer, QUIET_NANOS);
+        return monitor.silenceNanos(peer) > 0 || network.isSuspected(peer) || network.isQuiet(peer, QUIET_NANOS);
     }
 
     /** Returns true if the peer is both unresponsive and quiet. */
@@ -82,17 +54,12 @@ public final class PeerHealth {
         return isUnresponsive(peer) && network.isQuiet(peer, QUIET_NANOS);
     }
 
-    /** Returns the time since the peer's last message to this lane. */
-    public long silenceNanos(NodeId peer) {
-        return silentPeers.silenceNanos(peer, lane.nanoTime());
-    }
-
     /**
      * Returns false if the peer is closing, disconnected or silent. The failure detector alone does not decide that, because
      * a node that has just restarted serves requests while it is still suspected, or marked dead.
      */
     public boolean mayBeServing(NodeId peer) {
-        if (silentPeers.isLongSilent(peer, lane.nanoTime())) {
+        if (monitor.isSilent(peer)) {
             return false;
         }
         return network.isReachable(peer)
@@ -101,7 +68,7 @@ public final class PeerHealth {
     }
 
     /** See {@link PeerNetwork#isConnected}. */
-    boolean isConnected(NodeId peer) {
+    public boolean isConnected(NodeId peer) {
         return network.isConnected(peer);
     }
 
@@ -153,15 +120,5 @@ public final class PeerHealth {
     /** Returns the incarnation of this node. */
     public long ownIncarnation() {
         return network.ownIncarnation();
-    }
-
-    /** Returns how long the peers usually take to respond to a read. */
-    public PeerLatencies readLatencies() {
-        return readLatencies;
-    }
-
-    /** Returns how long the peers usually take to acknowledge a write. */
-    public PeerLatencies writeLatencies() {
-        return writeLatencies;
     }
 }

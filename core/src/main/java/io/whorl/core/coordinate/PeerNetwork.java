@@ -1,5 +1,6 @@
 package io.whorl.core.coordinate;
 
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Message;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Transport.SendResult;
@@ -45,6 +46,9 @@ public interface PeerNetwork {
 
     /** Returns true if both this node and the given one, which must be connected, run a release with that level. */
     boolean supportsLevel(NodeId node, int level);
+
+    /** Returns the monitor that the requests of all lanes feed. */
+    PeerMonitor monitor();
 
     /** Returns the incarnation of this node. */
     long ownIncarnation();

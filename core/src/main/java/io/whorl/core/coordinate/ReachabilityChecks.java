@@ -2,6 +2,7 @@ package io.whorl.core.coordinate;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.NodeId;
@@ -18,14 +19,14 @@ import java.util.TreeMap;
  *
  * <p>A forward that gets no response cannot be retried, so a forward into a network partition is a failed write. The
  * failure detector needs several seconds to suspect every node on the other side. A check closes that gap. It is a read
- * without values, which has no effect, and any response counts, including a rejection. Only peers that are suspected or
- * have sent nothing for a while are checked, so a busy, healthy cluster sends no checks.
+ * without values, which has no effect, and any response counts, including a rejection. Only peers that are overdue, are suspected
+ * or have sent nothing for a while are checked, so a busy, healthy cluster sends no checks.
  *
  * <p>All writes of the lane share one check per peer, and resume in the order in which they began to wait.
  */
 public final class ReachabilityChecks {
 
-    /** How long a peer has to respond. */
+    /** How long a peer has to respond, unless it counts as silent before that. */
     public static final long TIMEOUT_NANOS = 1_000_000_000L;
 
     /**
@@ -37,6 +38,21 @@ public final class ReachabilityChecks {
     /** Receives the result of a check. */
     public interface CheckListener {
         void onChecked(NodeId peer, boolean responded);
+
+        /** Called periodically while the check is in flight. Another node may have become the better choice. */
+        void onStillUnchecked();
+    }
+
+    private record TracedListener(Lane.Trace trace, CheckListener listener) implements CheckListener {
+        @Override
+        public void onChecked(NodeId peer, boolean responded) {
+            trace.run(() -> listener.onChecked(peer, responded));
+        }
+
+        @Override
+        public void onStillUnchecked() {
+            trace.run(listener::onStillUnchecked);
+        }
     }
 
     private final ShardContext shard;
@@ -64,8 +80,7 @@ public final class ReachabilityChecks {
             }
             inFlight.put(peer, check);
         }
-        Lane.Trace trace = shard.lane().trace();
-        check.listeners.add((checkedPeer, responded) -> trace.run(() -> listener.onChecked(checkedPeer, responded)));
+        check.listeners.add(new TracedListener(shard.lane().trace(), listener));
         return true;
     }
 
@@ -102,12 +117,21 @@ public final class ReachabilityChecks {
                 shard.requests().remove(number);
                 return false;
             }
-            long sentAt = shard.now();
-            timer = shard.schedule(TIMEOUT_NANOS, () -> {
-                shard.peers().onTimeout(peer, sentAt);
-                finish(false);
-            });
+            await(TIMEOUT_NANOS);
             return true;
+        }
+
+        private void await(long remainingNanos) {
+            timer = shard.schedule(PeerMonitor.TICK_NANOS, () -> {
+                if (remainingNanos > PeerMonitor.TICK_NANOS
+                        && !shard.peers().monitor().isSilent(peer)) {
+                    await(remainingNanos - PeerMonitor.TICK_NANOS);
+                    List.copyOf(listeners).forEach(CheckListener::onStillUnchecked);
+                } else {
+                    shard.peers().onTimeout(peer);
+                    finish(false);
+                }
+            });
         }
 
         private void finish(boolean responded) {

@@ -23,7 +23,7 @@ public final class RequestTable {
 
     private final Lane lane;
     private final PeerNetwork network;
-    private final PeerHealth peers;
+
     private final Gauges gauges;
     private final int capacity;
     private final DoubleSupplier inboxLoad;
@@ -35,22 +35,16 @@ public final class RequestTable {
 
     /**
      * @param network issues the request numbers
-     * @param peers is notified of every response, to measure latencies
      * @param capacity the maximum number of requests in flight
      * @param inboxLoad how full the shard's inbox is, from 0 to 1
      * @param onRequest called whenever a request is added
      */
     public RequestTable(
-            Lane lane,
-            PeerNetwork network,
-            PeerHealth peers,
-            Gauges gauges,
-            int capacity,
-            DoubleSupplier inboxLoad,
-            Runnable onRequest) {
+            Lane lane, PeerNetwork network, Gauges gauges, int capacity, DoubleSupplier inboxLoad, Runnable onRequest) {
+
         this.lane = lane;
         this.network = network;
-        this.peers = peers;
+
         this.gauges = gauges;
         this.capacity = capacity;
         this.inboxLoad = inboxLoad;
@@ -93,7 +87,7 @@ public final class RequestTable {
     /** Passes a response to the request whose number it carries. */
     public void onResponse(NodeId from, ReplicaMessage response) {
         long number = response.request();
-        peers.onResponse(from, number);
+
         InFlightRequest request = requests.get(number);
         if (request != null) {
             request.onResponse(from, response);
@@ -102,7 +96,7 @@ public final class RequestTable {
 
     /** Notifies every request that the peer will not respond to anything sent to it so far. */
     public void onDisconnected(NodeId peer) {
-        peers.onDisconnected(peer);
+
         forEach(request -> request.onDisconnected(peer));
     }
 

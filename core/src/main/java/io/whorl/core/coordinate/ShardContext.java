@@ -18,6 +18,7 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.transfer.StoppedReads;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -110,6 +111,19 @@ public final class ShardContext implements ReplicaContext {
     /** Returns what the shard knows about the responsiveness of other nodes. */
     public PeerHealth peers() {
         return peers;
+    }
+
+    /** Returns the reachable nodes with a complete replica: this node first, then its zone, and sick nodes last. */
+    public List<NodeId> readersByHealth(RequestParameters params) {
+        List<NodeId> nearest = params.keySlots(this).nearestReaders();
+        List<NodeId> readers = new ArrayList<>(nearest.size());
+        for (NodeId reader : nearest) {
+            if (isReachable(reader)) {
+                readers.add(reader.equals(self()) ? 0 : readers.size(), reader);
+            }
+        }
+        peers.monitor().sort(readers, readers.size(), params.replicaId().partition());
+        return readers;
     }
 
     /** Returns what orders the shard's updates with the puts and deletes of other nodes. */

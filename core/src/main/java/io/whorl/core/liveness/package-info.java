@@ -1,7 +1,8 @@
 /**
  * Failure detection: SWIM with the Lifeguard extensions, as a state machine that does no I/O.
  *
- * <p>Entry class: {@link io.whorl.core.liveness.FailureDetector}.
+ * <p>Entry classes: {@link io.whorl.core.liveness.FailureDetector}, which decides whether a member is alive, and
+ * {@link io.whorl.core.liveness.PeerMonitor}, which judges how well a living peer serves requests.
  *
  * <p>In Whorl an <em>incarnation</em> is one run of a node's process, from start to exit. What the SWIM paper calls the
  * incarnation number is called the <em>refutation counter</em> here. It starts at 0 in each incarnation, and a member

@@ -48,6 +48,11 @@ public sealed interface ClientMessage extends Message permits ClientMessage.Call
             this(request, timeoutNanos, body, 0);
         }
 
+        /** Returns true if the call only asks for an empty response once each lane has run. Needs a member with level 9. */
+        public boolean isProbe() {
+            return body.length == 0 && request != GOODBYE;
+        }
+
         @Override
         public long bytes() {
             return MessageSizes.MESSAGE + body.length;

@@ -93,7 +93,7 @@ public final class Node implements Gateway, ShutdownControl {
         shards.open(new ShardServices(outbox, liveness, timestamps, hintBudget, bucketUsages, cluster));
         cluster.open();
         TransportListener listener =
-                new TransportListener(context, connections, shards, cluster.membership(), cluster.readiness());
+                new TransportListener(context, connections, outbox, shards, cluster.membership(), cluster.readiness());
         context.ports().transport().ifPresent(transport -> transport.start(listener));
         context.lifecycle().markStarted();
         cluster.start();

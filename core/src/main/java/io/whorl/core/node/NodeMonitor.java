@@ -6,6 +6,7 @@ import io.whorl.core.admission.QueueSnapshot;
 import io.whorl.core.cluster.ClusterHost;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.handoff.HintBudget;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
@@ -98,6 +99,11 @@ public final class NodeMonitor {
                 .map(member -> member.withConnected(
                         connections.incarnation(member.member()).isPresent()))
                 .toList();
+    }
+
+    /** Returns how well the connected members serve this node's requests. */
+    public PeerMonitor peers() {
+        return outbox.monitor();
     }
 
     /** Returns what is queued for each lane, in the order of the lanes. */

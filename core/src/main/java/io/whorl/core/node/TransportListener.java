@@ -28,6 +28,7 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.ConnectionTable;
 import io.whorl.core.runtime.NodeContext;
+import io.whorl.core.runtime.Outbox;
 import io.whorl.core.shard.Shard;
 import io.whorl.core.shard.ShardGroup;
 import io.whorl.core.spi.Transport;
@@ -50,6 +51,7 @@ final class TransportListener implements Transport.Sink {
 
     private final NodeContext context;
     private final ConnectionTable connections;
+    private final Outbox outbox;
     private final ShardGroup shards;
     private final MembershipHost membershipHost;
     private final ReadinessTracker readiness;
@@ -60,11 +62,13 @@ final class TransportListener implements Transport.Sink {
     TransportListener(
             NodeContext context,
             ConnectionTable connections,
+            Outbox outbox,
             ShardGroup shards,
             MembershipHost membershipHost,
             ReadinessTracker readiness) {
         this.context = context;
         this.connections = connections;
+        this.outbox = outbox;
         this.shards = shards;
         this.membershipHost = membershipHost;
         this.readiness = readiness;
@@ -133,12 +137,18 @@ final class TransportListener implements Transport.Sink {
 
     @Override
     public void onCall(Transport.ClientSession client, ClientMessage.Call call) {
-        if (!context.hasEnded()) {
+        if (call.isProbe()) {
+            shards.afterEachLane(() -> answerProbe(client, call));
+        } else if (!context.hasEnded()) {
             context.listener()
                     .onClientCall(
                             client,
                             needsEstimate(client.level() >= ClusterLevel.WRITE_ORDER) ? withDeadline(call) : call);
         }
+    }
+
+    private void answerProbe(Transport.ClientSession client, ClientMessage.Call probe) {
+        client.respond(new Envelope(0, context.epoch(), new ClientMessage.CallResponse(probe.request(), probe.body())));
     }
 
     private boolean needsEstimate(boolean statesDeadline) {
@@ -192,6 +202,7 @@ final class TransportListener implements Transport.Sink {
     public void onConnected(NodeId peer, long peerIncarnation) {
         membershipHost.setRejection(Optional.empty());
         membershipHost.identityGuard().onConnected(peer, peerIncarnation);
+        outbox.monitor().onConnected(peer);
         connections.onConnected(peer, peerIncarnation, context.ports().cluster().nanoTime());
         LOG.debug("Node {} is connected to incarnation {} of node {}", context.id(), peerIncarnation, peer);
         for (Shard shard : shards.all()) {
@@ -206,6 +217,9 @@ final class TransportListener implements Transport.Sink {
     @Override
     public void onDisconnected(NodeId peer, long peerIncarnation) {
         connections.onDisconnected(peer, peerIncarnation);
+        if (connections.incarnation(peer).isEmpty()) {
+            outbox.monitor().onDisconnected(peer);
+        }
         membershipHost.identityGuard().onDisconnected(peer, peerIncarnation);
         LOG.debug("Node {} has lost the connection to node {}", context.id(), peer);
         for (Shard shard : shards.all()) {
@@ -264,7 +278,7 @@ final class TransportListener implements Transport.Sink {
                     connections.onClockReading(from, fromIncarnation, envelope.instant(), now);
                 }
                 if (envelope.toIncarnation() == 0 || envelope.toIncarnation() == context.incarnation()) {
-                    dispatch(from, fromIncarnation, envelope, batch);
+                    dispatch(from, fromIncarnation, envelope, batch, now);
                 }
             }
         } finally {
@@ -272,7 +286,7 @@ final class TransportListener implements Transport.Sink {
         }
     }
 
-    private void dispatch(NodeId from, long fromIncarnation, Envelope envelope, DeliveryBatch batch) {
+    private void dispatch(NodeId from, long fromIncarnation, Envelope envelope, DeliveryBatch batch, long now) {
         // A message that carries the cluster state is dispatched before its epoch is checked, which avoids a needless
         // fetch.
         boolean carriesState =
@@ -283,8 +297,11 @@ final class TransportListener implements Transport.Sink {
         if (envelope.message() instanceof IndexMessage.ScanIndex scan) {
             batch.addToEachLane(envelope, scan);
         } else if (envelope.message() instanceof ReplicaMessage message) {
-            batch.add(envelope, message.replica().partition());
+            if (outbox.probes().onReceived(from, message, now)) {
+                batch.add(envelope, message.replica().partition());
+            }
         } else if (envelope.message() instanceof RegisterMessage message) {
+            outbox.probes().onReceived(from, message, now);
             batch.add(envelope, message.replica().partition());
         } else {
             // Deliver the batch first, to preserve the order of the sender's messages.

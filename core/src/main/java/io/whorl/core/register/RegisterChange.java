@@ -51,6 +51,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
 
     private RegisterCommand command;
     private NodeId writer;
+    private boolean wasWriterSilent;
     private long sentAt;
     private int failedAttempts;
     private boolean retryDue;
@@ -86,7 +87,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
      */
     static void prefetch(RegisterContext context, RegisterCommand read, RegisterSlots slots) {
         slots.completeNodes().stream()
-                .filter(context::isResponsive)
+                .filter(context::isFitToWrite)
                 .findFirst()
                 .ifPresent(writer -> context.send(
                         writer,
@@ -138,7 +139,9 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
         // A replica that has not responded in time may be paused. The next replica then becomes the writer.
         List<NodeId> candidates =
                 prefer(prefer(reachable, node -> !unableReplicas.contains(node)), context::isResponsive);
+        candidates = prefer(candidates, context::isFitToWrite);
         writer = candidates.get(failedAttempts % candidates.size());
+        wasWriterSilent = context.isSilent(writer);
         long number = context.requests().add(this);
         attempts.add(number);
         context.sendToWriter(
@@ -171,7 +174,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
         }
         if (now - command.deadlineNanos() >= 0) {
             expire();
-        } else if (retryDue) {
+        } else if (retryDue || (!wasWriterSilent && context.isSilent(writer))) {
             send();
         } else if (now - sentAt >= ATTEMPT_TIMEOUT_NANOS
                 || !context.isReachable(writer)

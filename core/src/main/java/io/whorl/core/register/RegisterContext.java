@@ -78,7 +78,7 @@ public interface RegisterContext {
     boolean isReachable(NodeId node);
 
     /**
-     * Returns true if the node is suspected or has let requests time out, so that another node should be asked if there
+     * Returns true if the node is suspected or silent, so that another node should be asked if there
      * is one.
      */
     boolean isUnresponsive(NodeId node);
@@ -86,6 +86,16 @@ public interface RegisterContext {
     /** Returns true if the node is reachable and not unresponsive. */
     default boolean isResponsive(NodeId node) {
         return isReachable(node) && !isUnresponsive(node);
+    }
+
+    /** Returns true if the node has stopped answering requests. A suspected node may only be busy. */
+    default boolean isSilent(NodeId node) {
+        return false;
+    }
+
+    /** Returns true if the node is responsive, and has not stalled recently. */
+    default boolean isFitToWrite(NodeId node) {
+        return isResponsive(node);
     }
 
     /** Returns the round-trip time to the farthest replica node in a distant zone, or 0 if there is none. */

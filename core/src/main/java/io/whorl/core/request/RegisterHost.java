@@ -312,6 +312,16 @@ public final class RegisterHost implements RegisterContext {
     }
 
     @Override
+    public boolean isSilent(NodeId peer) {
+        return shard.peers().monitor().isSilent(peer);
+    }
+
+    @Override
+    public boolean isFitToWrite(NodeId peer) {
+        return isReachable(peer) && !shard.peers().isUnfitToLead(peer);
+    }
+
+    @Override
     public long distanceNanos(RegisterSlots partition) {
         long farthest = 0;
         if (shard.peers().hasDistantPeers()) {

@@ -3,6 +3,7 @@ package io.whorl.core.runtime;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.coordinate.PeerNetwork;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RegisterMessage;
@@ -34,6 +35,7 @@ public final class Outbox implements PeerNetwork {
     private final ConnectionTable connections;
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong forwards = new AtomicLong();
+    private final LaneProbes probes;
     private volatile long asOf;
     private volatile boolean isReady;
 
@@ -42,6 +44,16 @@ public final class Outbox implements PeerNetwork {
         this.startedAt = context.ports().cluster().nanoTime();
         this.liveness = liveness;
         this.connections = connections;
+        this.probes = new LaneProbes(context, this);
+    }
+
+    public LaneProbes probes() {
+        return probes;
+    }
+
+    @Override
+    public PeerMonitor monitor() {
+        return probes.monitor();
     }
 
     /** Returns the newest freeze for which this node has reported durably. Every envelope carries this number. */
@@ -155,15 +167,21 @@ public final class Outbox implements PeerNetwork {
     @Override
     public SendResult send(NodeId to, long epoch, Message message) {
         Long incarnation = connections.availableIncarnation(to);
-        return incarnation == null ? SendResult.UNREACHABLE : send(to, incarnation, epoch, DeadlineClock.NONE, message);
+        if (incarnation == null) {
+            return SendResult.UNREACHABLE;
+        }
+        probes.onSending(to, message);
+        return send(to, incarnation, epoch, DeadlineClock.NONE, message);
     }
 
     @Override
     public SendResult forward(NodeId to, long epoch, Message message, long deadlineNanos) {
         Long incarnation = connections.availableIncarnation(to);
-        return incarnation == null
-                ? SendResult.UNREACHABLE
-                : send(to, incarnation, epoch, connections.onClockOf(to, incarnation, deadlineNanos), message);
+        if (incarnation == null) {
+            return SendResult.UNREACHABLE;
+        }
+        probes.onSending(to, message);
+        return send(to, incarnation, epoch, connections.onClockOf(to, incarnation, deadlineNanos), message);
     }
 
     @Override

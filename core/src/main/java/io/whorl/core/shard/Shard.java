@@ -97,7 +97,7 @@ public final class Shard {
     private final LivenessTable liveness;
     private final Lane unguardedLane;
     private final Lane lane;
-    private final PeerHealth peers;
+
     private final GroupCommit commits;
     private final SyncScheduler syncs;
     private final ShardRequests shardRequests;
@@ -169,21 +169,15 @@ public final class Shard {
                 nodeContext.bugs());
         retirement = new LaneRetirement(replicas, hints, nodeContext.bugs());
         ShardStorage stored = new ShardStorage(replicas, hints, stops, commits, syncs);
-        peers = new PeerHealth(lane, outbox);
+
         requests = new RequestTable(
-                lane,
-                outbox,
-                peers,
-                gauges,
-                options.get(NodeOptions.MAX_PENDING),
-                inbox::load,
-                repairScheduler::onActivity);
+                lane, outbox, gauges, options.get(NodeOptions.MAX_PENDING), inbox::load, repairScheduler::onActivity);
         context = new ShardContext(
                 nodeServices(nodeContext, services),
                 lane,
                 stored,
                 requests,
-                peers,
+                new PeerHealth(outbox),
                 inbox.admission.lagThrottle,
                 this::onReplicationFailed);
 
@@ -316,7 +310,7 @@ public final class Shard {
             if (!isOfFollower(message)) {
                 repairScheduler.onActivity();
             }
-            peers.onMessage(delivery.from());
+
             liveness.onMessage(delivery.from());
             if (!understood || (delivery.epoch() > context.epoch() && message.urgency() != Urgency.RESPONSE)) {
                 park(delivery);
@@ -324,7 +318,7 @@ public final class Shard {
                 admit(delivery);
             }
         } else if (message instanceof RegisterMessage register) {
-            onPeerActivity(delivery.from());
+            repairScheduler.onActivity();
             registers.onMessage(delivery, register);
         } else if (understood) {
             repairScheduler.onActivity();
@@ -454,7 +448,7 @@ public final class Shard {
     }
 
     public void onConnected(NodeId peer, long incarnation) {
-        onPeerActivity(peer);
+        repairScheduler.onActivity();
         Long before = peerIncarnations.put(peer, incarnation);
         // A loss is reported only once. Tasks that were queued before this one may already have sent requests to the
         // next incarnation, and those must not fail.
@@ -476,7 +470,7 @@ public final class Shard {
 
     /** Starts to send a peer the writes that it has missed, after it was suspected or dead and responds again. */
     public void onPeerReturned(NodeId peer) {
-        onPeerActivity(peer);
+        repairScheduler.onActivity();
         context.roles().onArrived(peer);
         antiEntropy.onPeerReturned(peer);
         handover.onTargetReturned(peer);
@@ -508,11 +502,6 @@ public final class Shard {
     private void forgetSender(long incarnation) {
         service.forgetSender(incarnation);
         registers.forgetSender(incarnation);
-    }
-
-    private void onPeerActivity(NodeId peer) {
-        repairScheduler.onActivity();
-        peers.onMessage(peer);
     }
 
     /** Starts the recovery of replicas that were quarantined because stored data could not be read. */

@@ -6,6 +6,7 @@ import io.whorl.core.spi.Lane;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** The shards of a node, one for each lane. Empty until the node starts. Callable on any thread. */
@@ -45,6 +46,18 @@ public final class ShardGroup {
     /** Returns the shard that a partition belongs to. */
     public Shard owning(int partition) {
         return shards.get(partition % shards.size());
+    }
+
+    /** Runs a task once every lane has worked off what is queued now. The task is dropped if the queue of a lane is full. */
+    public void afterEachLane(Runnable task) {
+        AtomicInteger remaining = new AtomicInteger(shards.size());
+        for (Lane lane : context.ports().lanes()) {
+            lane.post(() -> {
+                if (remaining.decrementAndGet() == 0) {
+                    task.run();
+                }
+            });
+        }
     }
 
     /** Asks every shard for its status. Each calls the consumer on its own lane; a lane that hangs never does. */

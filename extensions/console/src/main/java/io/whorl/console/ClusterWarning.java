@@ -8,6 +8,7 @@ import io.whorl.api.ReplicaDoubt;
 import io.whorl.api.Standing;
 import io.whorl.internal.CountedNoun;
 import io.whorl.internal.status.QuorumLoss;
+import io.whorl.internal.status.SickMembers;
 import io.whorl.internal.status.ZoneHealth;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -50,6 +51,9 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
         for (NodeStatus status : statuses) {
             addDataProblems(status, warnings);
             addNodeProblems(status, warnings);
+            Optional.ofNullable(metrics.get(status.nodeId())).stream()
+                    .flatMap(snapshot -> SickMembers.describe(status, snapshot).stream())
+                    .forEach(problem -> warnings.add(new ClusterWarning(false, problem, SickMembers.REMEDY)));
             Optional.ofNullable(metrics.get(status.nodeId()))
                     .map(snapshot -> snapshot.gauges().get("certificate_days_left"))
                     .filter(days -> days < MIN_CERTIFICATE_DAYS)

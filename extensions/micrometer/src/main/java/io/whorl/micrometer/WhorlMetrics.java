@@ -172,7 +172,8 @@ public final class WhorlMetrics implements MeterBinder, AutoCloseable {
         }
 
         private void bindGauge(String name) {
-            if (boundNames.add("gauge." + name)) {
+            // The gauge of a sick member has its id in its name, and a registry would keep it for ever.
+            if (!name.startsWith("member_") && boundNames.add("gauge." + name)) {
                 MeterName meter = MeterName.of(name);
                 gauge("whorl.gauge." + meter.name(), tags.and(meter.tags()), metrics -> value(metrics.gauges(), name));
             }

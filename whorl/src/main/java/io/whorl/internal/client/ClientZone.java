@@ -36,6 +36,12 @@ final class ClientZone {
         return state.isPresent() && state.get().zoneOf(member).equals(name);
     }
 
+    /** Returns true if the member has a zone, and that is not the client's. */
+    boolean isElsewhere(NodeId member) {
+        String zone = connections.state().map(state -> state.zoneOf(member)).orElse("");
+        return !zone.isEmpty() && !zone.equals(name);
+    }
+
     /** Moves the members of this zone to the front of the list. */
     void sortNearFirst(List<NodeId> members) {
         if (!name.isEmpty()) {

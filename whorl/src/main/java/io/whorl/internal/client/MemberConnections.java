@@ -5,6 +5,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.coordinate.PeerClock;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
@@ -77,8 +78,11 @@ public final class MemberConnections implements Transport.Sink {
 
     private final AtomicLong requestIds = new AtomicLong();
     private final AtomicBoolean refreshing = new AtomicBoolean();
-    private final UnresponsiveMemberDetector unresponsive = new UnresponsiveMemberDetector();
-    private final AtomicBoolean probeScheduled = new AtomicBoolean();
+    private final PeerMonitor monitor;
+
+    /** The members that have announced that they are about to close. */
+    private final Set<NodeId> closing = ConcurrentHashMap.newKeySet();
+
     private volatile ClusterState state;
     private volatile Optional<String> lastRejection = Optional.empty();
     private volatile Runnable progressListener = () -> {};
@@ -104,6 +108,7 @@ public final class MemberConnections implements Transport.Sink {
         this.transport = transport;
         this.timer = timer;
         this.bugs = bugs;
+        this.monitor = new PeerMonitor(timer, new MemberProbes(this));
         this.admission = new CallAdmission(timer, bugs);
         this.id = new NodeId(random.nextIdentity());
         this.binding = new ClusterBinding(clusterName, id, random.nextIdentity(), timer::nanoTime, bugs);
@@ -158,7 +163,30 @@ public final class MemberConnections implements Transport.Sink {
     }
 
     boolean isUnresponsive(NodeId node) {
-        return unresponsive.isUnresponsive(node);
+        return monitor.isSilent(node) || isClosing(node);
+    }
+
+    boolean isClosing(NodeId member) {
+        return closing.contains(member);
+    }
+
+    PeerMonitor monitor() {
+        return monitor;
+    }
+
+    /** Returns true if the member's release knows {@link ClientMessage.Call#isProbe}. It also reports its clock then. */
+    boolean answersProbes(NodeId member) {
+        return clocks.containsKey(member);
+    }
+
+    /** Returns the members that a request prefers, with the sick ones last if the first one is sick. */
+    List<NodeId> byHealth(List<NodeId> preferred, int partition) {
+        if (preferred.isEmpty() || (isConnected(preferred.get(0)) && !monitor.isAvoided(preferred.get(0), partition))) {
+            return preferred;
+        }
+        List<NodeId> sorted = new ArrayList<>(preferred);
+        monitor.sort(sorted, sorted.size(), partition);
+        return sorted;
     }
 
     /**
@@ -334,23 +362,21 @@ public final class MemberConnections implements Transport.Sink {
         // Rotate to spread the load over the members.
         Collections.rotate(others, (int) (requestIds.get() % Math.max(1, others.size())));
         zone.sortNearFirst(others);
+        monitor.sort(others, others.size(), 0);
         ordered.addAll(others);
-        return unresponsive.unresponsiveLast(ordered);
+        List<NodeId> unresponsive =
+                ordered.stream().filter(this::isUnresponsive).toList();
+        ordered.removeAll(unresponsive);
+        ordered.addAll(unresponsive);
+        return ordered;
     }
 
-    /**
-     * Sends a call. Unless it is a follower's watch, the member is probed if it does not respond soon. A watch is meant
-     * to wait, and each probe makes the member encode the cluster state.
-     */
-    SendResult send(NodeId member, ClientMessage.Call call, boolean isWatch) {
+    SendResult send(NodeId member, ClientMessage.Call call) {
         Long peerIncarnation = connected.get(member);
         if (peerIncarnation == null) {
             return SendResult.UNREACHABLE;
         }
-        if (!isWatch) {
-            unresponsive.onCallSent(member, timer.nanoTime());
-            scheduleProbes();
-        }
+
         return transport.send(member, new Envelope(peerIncarnation, 0, call));
     }
 
@@ -361,30 +387,12 @@ public final class MemberConnections implements Transport.Sink {
         return clock == null || incarnation == null ? DeadlineClock.NONE : clock.earliestAt(incarnation, nanoTime);
     }
 
-    private void scheduleProbes() {
-        if (!probeScheduled.get() && probeScheduled.compareAndSet(false, true)) {
-            timer.schedule(UnresponsiveMemberDetector.PROBE_AFTER_NANOS, this::probe);
+    /** Moves the reads that wait for an overdue member to other members. */
+    void onOverdue(NodeId member) {
+        if (monitor.isSilent(member)) {
+            avoid(member);
         }
-    }
-
-    /**
-     * Probes members with a request for the cluster state, which needs no right and which every release supports. Only
-     * the arrival of the response matters. A member in the client's zone must not appear unresponsive because it waits for
-     * the voters of another.
-     */
-    private void probe() {
-        probeScheduled.set(false);
-        for (NodeId member : unresponsive.dueForProbe(connected.keySet(), timer.nanoTime())) {
-            byte[] body = format.encode(new StateCall(!zone.name().isEmpty()));
-            send(member, new ClientMessage.Call(requestIds.incrementAndGet(), REFRESH_NANOS, body), false);
-        }
-        if (connected.keySet().stream().anyMatch(unresponsive::isUnresponsive)) {
-            connected.keySet().stream().filter(unresponsive::isUnresponsive).forEach(this::avoid);
-            inFlight.values().forEach(OutgoingCall::avoidUnresponsiveMember);
-        }
-        if (unresponsive.awaitsResponse()) {
-            scheduleProbes();
-        }
+        inFlight.values().forEach(outgoing -> outgoing.hedge(member));
     }
 
     /** Keeps queued requests and replica reads from waiting for a member that is disconnected or unresponsive. */
@@ -410,8 +418,8 @@ public final class MemberConnections implements Transport.Sink {
     }
 
     /** Returns true if the member can be asked for its own replica now. */
-    boolean servesReplicaReads(NodeId member) {
-        return replicaReaders.contains(member) && isConnected(member) && !isUnresponsive(member);
+    boolean servesReplicaReads(NodeId member, int partition) {
+        return replicaReaders.contains(member) && isConnected(member) && !monitor.isAvoided(member, partition);
     }
 
     boolean supportsLocalRequests(NodeId member) {
@@ -443,6 +451,8 @@ public final class MemberConnections implements Transport.Sink {
         rejection.ifPresent(this::onRejected);
         if (rejection.isEmpty() && peer.clock() != DeadlineClock.NONE) {
             clocks.put(peer.node(), new PeerClock(peer.incarnation(), peer.clock(), timer.nanoTime()));
+        } else if (rejection.isEmpty()) {
+            clocks.remove(peer.node());
         }
         if (rejection.isEmpty() && peer.level() >= ClusterLevel.TRANSACTIONS) {
             replicaReaders.add(peer.node());
@@ -460,8 +470,8 @@ public final class MemberConnections implements Transport.Sink {
 
     @Override
     public void onConnected(NodeId peer, long peerIncarnation) {
-        unresponsive.clear(peer);
-        unresponsive.setClosing(peer, false);
+        monitor.onConnected(peer);
+        closing.remove(peer);
         binding.onMemberSeen();
         connected.put(peer, peerIncarnation);
         lastRejection = Optional.empty();
@@ -471,9 +481,11 @@ public final class MemberConnections implements Transport.Sink {
     @Override
     public void onDisconnected(NodeId peer, long peerIncarnation) {
         binding.onMemberSeen();
-        connected.remove(peer, peerIncarnation);
+        if (connected.remove(peer, peerIncarnation)) {
+            monitor.onDisconnected(peer);
+        }
         awaitedSince.remove(peer);
-        unresponsive.setClosing(peer, false);
+        closing.remove(peer);
         inFlight.values().forEach(outgoing -> outgoing.onDisconnect(peer));
         avoid(peer);
     }
@@ -481,13 +493,15 @@ public final class MemberConnections implements Transport.Sink {
     @Override
     public void onReceived(NodeId from, long peerIncarnation, Envelope envelope) {
         if (envelope.message() instanceof ClientMessage.CallResponse response) {
-            unresponsive.clear(from);
+            long now = timer.nanoTime();
+            monitor.onResponse(from, response.request(), now);
+
             PeerClock clock = clocks.get(from);
             if (clock != null) {
-                clock.onReading(peerIncarnation, envelope.instant(), timer.nanoTime());
+                clock.onReading(peerIncarnation, envelope.instant(), now);
             }
             if (response.request() == ClientMessage.GOODBYE) {
-                unresponsive.setClosing(from, true);
+                closing.add(from);
                 release(from, peerIncarnation);
             }
             dispatch(from, response);
@@ -514,6 +528,8 @@ public final class MemberConnections implements Transport.Sink {
         Long number = response.request();
         OutgoingCall<?> outgoing = inFlight.get(number);
         if (outgoing != null) {
+            // Replica reads do not count, because a member also answers those while its lanes hang.
+            monitor.onActivity(from);
             outgoing.onResponse(from, response.body());
             return;
         }

@@ -4,6 +4,7 @@ import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.DeadlineClock;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Failure;
@@ -61,6 +62,7 @@ final class OutgoingCall<R> {
     private boolean pinned;
     private boolean isLocal;
     private boolean wasSent;
+    private boolean isHedged;
     /** Whether the last attempt to send found the pinned member connecting. */
     private boolean wasConnecting;
 
@@ -186,12 +188,14 @@ final class OutgoingCall<R> {
         long remaining = remainingNanos();
         target = member; // set before the connection can be lost
         beginBy = connections.onClockOf(member, deadline);
+        // A follower's watch is meant to wait.
+        if (!(call instanceof DataCall.FollowCall follow && follow.query().isWatch())) {
+            connections.monitor().onRequest(member, number, 0, false);
+        }
         boolean sent = connections.send(
                         member,
                         new ClientMessage.Call(
-                                number, remaining - remaining / RESPONSE_MARGIN_DIVISOR, body, fingerprint, beginBy),
-                        call instanceof DataCall.FollowCall follow
-                                && follow.query().isWatch())
+                                number, remaining - remaining / RESPONSE_MARGIN_DIVISOR, body, fingerprint, beginBy))
                 == SendResult.SENT;
         wasSent |= sent;
         return sent;
@@ -241,21 +245,31 @@ final class OutgoingCall<R> {
     }
 
     /**
-     * Also sends a read-only call to another member if the current one has become unresponsive. The first response
-     * wins. Other calls are not sent again, even if they are idempotent: the unresponsive member could execute them
+     * Also sends a read-only call to another member if its current one is overdue. The first response
+     * wins. Other calls are not sent again, even if they are idempotent: the overdue member could execute them
      * after the caller has moved on.
      */
-    synchronized void avoidUnresponsiveMember() {
-        if (target == null || pinned || !call.isReadOnly() || !connections.isUnresponsive(target)) {
+    synchronized void hedge(NodeId overdue) {
+        PeerMonitor monitor = connections.monitor();
+        if (!overdue.equals(target) || pinned || !call.isReadOnly()) {
             return;
         }
-        NodeId unresponsive = target;
+        // A call that takes long on every member is hedged once, and one that is meant to wait leaves only a silent
+        // member.
+        if ((isHedged || call instanceof DataCall.FollowCall) && !monitor.isSilent(overdue)) {
+            return;
+        }
         for (NodeId member : candidates()) {
-            if (!tried.contains(member) && !connections.isUnresponsive(member) && sendTo(member)) {
+            boolean isBetter = !tried.contains(member)
+                    && !member.equals(overdue)
+                    && !monitor.isOverdue(member)
+                    && !connections.isClosing(member);
+            if (isBetter && monitor.tryHedge(overdue) && sendTo(member)) {
+                isHedged = true;
                 return;
             }
         }
-        target = unresponsive;
+        target = overdue;
     }
 
     /**

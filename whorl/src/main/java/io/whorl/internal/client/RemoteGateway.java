@@ -129,9 +129,10 @@ final class RemoteGateway implements Gateway {
         }
         Ring ring = state.get().ring();
         int partition = request.partition(bucket, ring);
-        List<NodeId> replicaNodes = connections
+        List<NodeId> nearFirst = connections
                 .zone()
                 .preferred(ring.primaries(partition, bucket.options().replicas()), options.isLocal());
+        List<NodeId> replicaNodes = connections.byHealth(nearFirst, partition);
         AdmissionController admission = connections.admissionOf(replicaNodes);
         Callback<R> caller = callback.isAwaited() ? callback : heapLimit.tryReserve(request.bytes(), callback);
         if (caller == null) {
@@ -169,7 +170,7 @@ final class RemoteGateway implements Gateway {
         if (mayReadReplicas && call instanceof DataCall.ReadCall read && callback.admission != null) {
             @SuppressWarnings("unchecked") // the result type of a ReadCall
             Callback<ReadResult> reader = (Callback<ReadResult>) callback;
-            if (replicaReads.tryStart(bucket, partition, read, callback.admission, reader, callback)) {
+            if (replicaReads.tryStart(bucket, partition, read, reader, callback)) {
                 return;
             }
         }

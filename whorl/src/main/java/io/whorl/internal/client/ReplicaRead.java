@@ -3,6 +3,7 @@ package io.whorl.internal.client;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Failure;
@@ -28,6 +29,9 @@ import java.util.List;
  * declines, fails, disconnects or is late. Thread-safe.
  */
 final class ReplicaRead {
+    /** The fallback repeats the whole read, so it comes later than the hedge of a coordinator. */
+    private static final long MIN_HEDGE_DELAY_NANOS = 10_000_000L;
+
     private final MemberConnections connections;
     private final long number;
     private final BucketDefinition bucket;
@@ -68,10 +72,13 @@ final class ReplicaRead {
         this.listener = listener;
     }
 
-    /** @param lateNanos the time after which a node that has not responded is late */
-    void start(long lateNanos) {
+    void start() {
         connections.addReplicaRead(number, this);
-        lateTimer = connections.timer().schedule(lateNanos, this::onLate);
+        long delayNanos = MIN_HEDGE_DELAY_NANOS;
+        for (NodeId node : nodes) {
+            delayNanos = Math.max(delayNanos, connections.monitor().hedgeDelayNanos(node));
+        }
+        lateTimer = connections.timer().schedule(Math.min(delayNanos, failoverNanos()), this::onLate);
         boolean sent = send(nodes[0], call(false));
         ClientMessage.Call digest = call(true);
         for (int i = 1; sent && i < nodes.length; i++) {
@@ -90,7 +97,8 @@ final class ReplicaRead {
     }
 
     private boolean send(NodeId node, ClientMessage.Call call) {
-        return connections.send(node, call, false) == SendResult.SENT;
+        connections.monitor().onRequest(node, number, 0, true);
+        return connections.send(node, call) == SendResult.SENT;
     }
 
     /** Falls back if the read has asked this member, which is disconnected or unresponsive. */
@@ -169,8 +177,26 @@ final class ReplicaRead {
         return agrees;
     }
 
+    private long failoverNanos() {
+        return PeerMonitor.failoverNanos(quorumRead.options().timeoutNanos());
+    }
+
+    private synchronized boolean tryHedge() {
+        for (int i = 0; i < nodes.length; i++) {
+            if (results[i] == null && connections.monitor().tryHedge(nodes[i])) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private void onLate() {
-        if (finish()) {
+        long waitedNanos = quorumRead.options().timeoutNanos()
+                - (deadline - connections.timer().nanoTime());
+        if (waitedNanos < failoverNanos() && !tryHedge()) {
+            lateTimer =
+                    connections.timer().schedule(PeerMonitor.recheckNanos(waitedNanos, failoverNanos()), this::onLate);
+        } else if (finish()) {
             listener.onLate();
             askCoordinator();
         }

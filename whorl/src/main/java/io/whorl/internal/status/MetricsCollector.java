@@ -97,6 +97,7 @@ public final class MetricsCollector {
                 others.stream()
                         .filter(member -> member.status() == PeerStatus.DEAD)
                         .count());
+        SickMembers.addGauges(node.peers().sickPeers(), gauges);
         for (Member member : membersOfOtherZones()) {
             gauges.put(ZoneMetric.EVENTS_BEHIND.nameFor(member.zone()), meters.zoneLag(member.zone()));
         }

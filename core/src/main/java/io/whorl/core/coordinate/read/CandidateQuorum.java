@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** One attempt of a {@link CandidateScan} in one partition: which nodes it asks, and what they have answered. */
 final class CandidateQuorum {
@@ -25,7 +26,7 @@ final class CandidateQuorum {
     private final RequestParameters params;
     private final long slotsEpoch;
     private final long retirement;
-    private final List<NodeId> unasked = new ArrayList<>(3);
+    private final List<NodeId> unasked;
     private final List<NodeId> awaited = new ArrayList<>(2);
     private final List<CandidatePage> pages = new ArrayList<>(2);
     private int required;
@@ -39,22 +40,13 @@ final class CandidateQuorum {
     /** A node whose replica is catching up after a power loss; null if there is none. */
     private NodeId catchingUp;
 
-    /** Orders the replica nodes as {@link QuorumScan} does: this node first, then its zone, and silent nodes last. */
     CandidateQuorum(ShardContext shard, RequestParameters params) {
         this.shard = shard;
         this.params = params;
         this.slotsEpoch = params.slotsEpoch(shard.state());
         this.retirement = latestRetirement();
         this.required = params.scanQuorum(shard);
-        int responsive = 0;
-        for (NodeId node : params.keySlots(shard).nearestReaders()) {
-            if (node.equals(shard.self())) {
-                unasked.add(0, node);
-                responsive++;
-            } else if (shard.isReachable(node)) {
-                unasked.add(shard.peers().isSilent(node) ? unasked.size() : responsive++, node);
-            }
-        }
+        this.unasked = shard.readersByHealth(params);
         PlantedBugs bugs = shard.bugs();
         if (bugs.has(PlantedBug.CANDIDATES_OF_ONE)) {
             required = 1;
@@ -106,6 +98,10 @@ final class CandidateQuorum {
     /** Lets one more node be asked, because the others are late. */
     void hedge() {
         hedges++;
+    }
+
+    Stream<NodeId> awaited() {
+        return awaited.stream();
     }
 
     boolean awaits(NodeId node) {

@@ -8,6 +8,7 @@ import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.CandidateRange;
@@ -51,16 +52,13 @@ import java.util.TreeMap;
 public final class CandidateScan implements InFlightRequest {
     private static final String SUBJECT = "the query";
 
-    /** A replica node is late if it has not responded after 1/8 of the scan's timeout. */
-    private static final int HEDGE_DELAY_DIVISOR = 8;
-
     private final ShardContext shard;
     private final RequestParameters params;
     private final IndexDefinition index;
     private final CandidateRange range;
     private final boolean counts;
     private final RequestCompletion<List<CandidatePage>> completion;
-    private final long hedgeDelayNanos;
+    private final long failoverNanos;
     private final TreeMap<Integer, CandidateQuorum> undecided = new TreeMap<>();
     private final List<CandidatePage> pages = new ArrayList<>();
     /** By partition, where a replica has rejected a local scan because it has stopped serving reads. */
@@ -89,7 +87,7 @@ public final class CandidateScan implements InFlightRequest {
         this.range = range;
         this.counts = counts;
         this.completion = new RequestCompletion<>(shard, callback);
-        this.hedgeDelayNanos = Math.max(1, params.remainingNanos(shard) / HEDGE_DELAY_DIVISOR);
+        this.failoverNanos = PeerMonitor.failoverNanos(params.remainingNanos(shard));
     }
 
     /**
@@ -165,13 +163,14 @@ public final class CandidateScan implements InFlightRequest {
         timer = shard.schedule(backoffNanos, this::restart);
     }
 
-    /** Periodically asks one more node for each partition, for as long as too few have responded. */
     private void scheduleHedge() {
-        timer = shard.schedule(hedgeDelayNanos, () -> {
-            undecided.values().forEach(CandidateQuorum::hedge);
-            scheduleHedge();
-            proceed();
-        });
+        timer = new HedgeTimer(
+                shard, failoverNanos, () -> undecided.values().stream().flatMap(CandidateQuorum::awaited), isLate -> {
+                    undecided.values().stream()
+                            .filter(quorum -> quorum.awaited().anyMatch(isLate))
+                            .forEach(CandidateQuorum::hedge);
+                    proceed();
+                });
     }
 
     // ---- asking

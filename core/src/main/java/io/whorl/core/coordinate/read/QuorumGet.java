@@ -13,6 +13,7 @@ import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.CrossZoneMessage.ZoneRead;
 import io.whorl.core.message.Failure;
@@ -41,6 +42,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Coordinates a get. Of the first N reachable nodes in the preference list, the coordinator asks the R nearest and
@@ -80,19 +82,14 @@ import java.util.Set;
  * <p>A read that only asks whether the key exists takes the same steps, but asks no node for values. It repairs no
  * replica, because its record lacks the values.
  *
- * <p>A read that takes longer than the usual latency is hedged, up to {@value #MAX_HEDGES} times and only while the
- * shard is not busy ("The Tail at Scale", CACM 2013). A response that is far later than that may have been lost, and is
+ * <p>A read that takes longer than the usual latency is hedged, up to {@value #MAX_HEDGES} times and within the
+ * budget of the {@link PeerMonitor} ("The Tail at Scale", CACM 2013). A response that is far later than that may have been lost, and is
  * requested again.
  *
  * <p>Source: docs/internals/replication.md, "Get"; Dynamo, SOSP 2007, section 4.6.
  */
 public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.DeadlineListener {
     private static final int MAX_HEDGES = 2;
-    /**
-     * A node is late after at most 1/8 of the read's timeout. That limit also applies to a node without a latency
-     * estimate.
-     */
-    private static final int MAX_HEDGE_DELAY_DIVISOR = 8;
 
     private static final Set<FailureType> FATAL_FAILURES =
             EnumSet.of(FailureType.BUCKET_MISMATCH, FailureType.NODE_CLOSED, FailureType.STORAGE_FAILURE);
@@ -131,7 +128,8 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
 
     private ReadTally tally;
     private NodeId valueSource;
-    private int timerCount;
+    private int hedges;
+    private int failovers;
     private long startedAt;
 
     private Lane.Timer timer;
@@ -239,7 +237,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
     }
 
     private long maxHedgeDelayNanos() {
-        return timeoutNanos() / MAX_HEDGE_DELAY_DIVISOR;
+        return PeerMonitor.failoverNanos(timeoutNanos());
     }
 
     private void plan() {
@@ -249,7 +247,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         slotsEpoch = params.slotsEpoch(state);
         responses.clear();
         valueSource = null;
-        timerCount = 0;
+        hedges = 0;
         phase = GetPhase.ASKING;
         overloaded = false;
         catchingUp = null;
@@ -321,7 +319,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
             ask(candidates.remove(0));
         }
         decide();
-        scheduleHedge();
+        scheduleHedge(0);
     }
 
     /** Returns true if the node can be asked. This node does not ask itself while its replica is quarantined. */
@@ -336,7 +334,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
 
     /**
      * Sorts the first {@code count} candidates into the order in which to ask them: this node, then nodes
-     * in its zone, then the others, and recently silent nodes last. The first node that is asked provides the values.
+     * in its zone, then the others, and sick nodes last. The first node that is asked provides the values.
      *
      * <p>If this node is one of them, it breaks ties in favour of its successor by id, whatever the partition.
      * Concurrent reads then share packets, and each node is asked by one other node. Otherwise ties keep the order of
@@ -352,6 +350,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
                 Collections.swap(candidates, j, j - 1);
             }
         }
+        shard.peers().monitor().sort(candidates, count, params.replicaId().partition());
     }
 
     private boolean isNearer(NodeId a, NodeId b, String localZone, boolean successorFirst) {
@@ -366,8 +365,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         if (node.equals(shard.self())) {
             return 0;
         }
-        int distance = shard.state().zoneOf(node).equals(localZone) ? 1 : 2;
-        return shard.peers().isSilent(node) ? 2 + distance : distance;
+        return shard.state().zoneOf(node).equals(localZone) ? 1 : 2;
     }
 
     /**
@@ -382,7 +380,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         }
         boolean withValues = valueSource == null && !isPresenceOnly();
         if (send(node, withValues)) {
-            shard.peers().readLatencies().onRequest(node, number, shard.now());
+
             if (withValues) {
                 valueSource = node;
             }
@@ -630,21 +628,13 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         return false;
     }
 
-    /**
-     * Schedules a hedge after the usual latency of the outstanding nodes. After the last hedge, the timer keeps firing
-     * at a longer interval.
-     */
-    private void scheduleHedge() {
+    /** Schedules a hedge after the usual latency of the outstanding nodes, but not before the given time. */
+    private void scheduleHedge(long minDelayNanos) {
         if (phase == GetPhase.FINISHED || phase == GetPhase.BACKING_OFF) {
             return;
         }
-        long delay =
-                timerCount < MAX_HEDGES ? Math.min(maxHedgeDelayNanos(), usualQuorumLatency()) : maxHedgeDelayNanos();
-        timerCount++;
-        timer = shard.schedule(Math.max(1, delay), () -> {
-            onHedgeTimer();
-            scheduleHedge();
-        });
+        long delay = Math.min(maxHedgeDelayNanos(), Math.max(minDelayNanos, usualQuorumLatency()));
+        timer = shard.schedule(delay, this::onHedgeTimer);
     }
 
     /**
@@ -655,43 +645,56 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         int needed = tally.required() - tally.responded();
         long quorumLatency = tally.nthSmallestOfOutstanding(needed, this::latencyLimit);
         long latency = Math.max(quorumLatency, isAwaited(valueSource) ? latencyLimit(valueSource) : 0);
-        return latency == 0 ? maxHedgeDelayNanos() : latency;
+        return latency == 0 ? PeerMonitor.TICK_NANOS : latency;
     }
 
     private long latencyLimit(NodeId node) {
-        return shard.peers().readLatencies().timeoutNanos(node, maxHedgeDelayNanos());
+        return shard.peers().monitor().hedgeDelayNanos(node);
     }
 
     private void onHedgeTimer() {
+        boolean isFailover = shard.now() - startedAt >= (failovers + 1L) * maxHedgeDelayNanos();
+        failovers += isFailover ? 1 : 0;
         boolean pastHalfTime = params.deadlineNanos() - shard.now() <= timeoutNanos() / 2;
         for (NodeId node : tally.outstanding()) {
-            if (pastHalfTime) {
-                shard.peers().onTimeout(node, startedAt);
+            if (pastHalfTime && isFailover) {
+                shard.peers().onTimeout(node);
             }
-            if (shard.peers().isSilent(node)) {
+            if (shard.peers().isUnresponsive(node)) {
                 tally.markOverdue(node);
             }
         }
         if (pastHalfTime) {
             tally.markAllOverdue();
         }
-        boolean isBusy = shard.requests().isBusy();
-        if (!isBusy && hedge()) {
+        boolean isHedged = (isFailover || tryEarlyHedge()) && hedge(isFailover);
+        if (isHedged && !shard.requests().isBusy()) {
             shard.meters().add(Counter.HEDGES);
-        } else if (isBusy && timerCount > MAX_HEDGES) {
-            hedge();
         }
         decide();
+        scheduleHedge(isHedged ? 0 : PeerMonitor.recheckNanos(shard.now() - startedAt, maxHedgeDelayNanos()));
     }
 
-    private boolean hedge() {
+    private boolean tryEarlyHedge() {
+        if (hedges >= MAX_HEDGES || shard.requests().isBusy()) {
+            return false;
+        }
+        PeerMonitor monitor = shard.peers().monitor();
+        boolean isAllowed = Stream.concat(
+                        tally.outstanding().stream(), responses.nodes().stream().filter(responses::isFetchingFrom))
+                .anyMatch(monitor::tryHedge);
+        hedges += isAllowed ? 1 : 0;
+        return isAllowed;
+    }
+
+    private boolean hedge(boolean isFailover) {
         if (isAwaited(valueSource)) {
             valueSource = null;
         }
-        return tally.verdict() == QuorumVerdict.WAITING ? askNext() : fetchElsewhere();
+        return tally.verdict() == QuorumVerdict.WAITING ? askNext() : fetchElsewhere(isFailover);
     }
 
-    private boolean fetchElsewhere() {
+    private boolean fetchElsewhere(boolean isFailover) {
         List<Dot> missing = responses.missingValues(responses.merged());
         if (missing.isEmpty()) {
             return false;
@@ -701,7 +704,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         }
         // Every node that has the value was asked for it. A response may have been dropped by a full connection.
         responses.resetFetches();
-        return timerCount > MAX_HEDGES && fetch(missing.get(0));
+        return isFailover && fetch(missing.get(0));
     }
 
     private void deregister() {
@@ -745,7 +748,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
 
     @Override
     public void onDeadline() {
-        tally.outstanding().forEach(node -> shard.peers().onTimeout(node, startedAt));
+        tally.outstanding().forEach(shard.peers()::onTimeout);
         fail(RequestFailures.readTimedOut(tally));
     }
 

@@ -11,6 +11,7 @@ import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
@@ -72,8 +73,6 @@ public final class QuorumScan implements InFlightRequest {
     private static final int MAX_PAGE_BYTES = 4 << 20;
     /** The limit for a scan of listed keys. Everything that one batch can write fits in it. */
     private static final int MAX_LISTED_KEYS_BYTES = 2 * MAX_PAGE_BYTES;
-    /** A replica node is late if it has not responded after 1/8 of the scan's timeout. */
-    private static final int HEDGE_DELAY_DIVISOR = 8;
 
     private static final Comparator<byte[]> ASCENDING = Arrays::compareUnsigned;
     private static final Comparator<byte[]> DESCENDING = ASCENDING.reversed();
@@ -91,7 +90,7 @@ public final class QuorumScan implements InFlightRequest {
     private long slotsEpoch;
     private int required;
     private long number;
-    private long hedgeDelayNanos;
+    private long failoverNanos;
     /** The number of nodes that were asked for only their seen-sets. */
     private int seenSetRequests;
 
@@ -277,7 +276,7 @@ public final class QuorumScan implements InFlightRequest {
             callback.onFailure(RequestFailures.timedOut(0, required, "the scan"));
             return;
         }
-        hedgeDelayNanos = Math.max(1, params.remainingNanos(shard) / HEDGE_DELAY_DIVISOR);
+        failoverNanos = PeerMonitor.failoverNanos(params.remainingNanos(shard));
         number = completion.register(this, params.deadlineNanos(), this::onDeadline);
         askInitialNodes();
     }
@@ -294,19 +293,7 @@ public final class QuorumScan implements InFlightRequest {
         overloaded = false;
         catchingUp = null;
         backingOff = false;
-        List<NodeId> silent = new ArrayList<>();
-        for (NodeId replicaNode : params.keySlots(shard).nearestReaders()) {
-            if (replicaNode.equals(shard.self())) {
-                candidates.addFirst(replicaNode);
-            } else if (shard.isReachable(replicaNode)) {
-                if (shard.peers().isSilent(replicaNode)) {
-                    silent.add(replicaNode);
-                } else {
-                    candidates.add(replicaNode);
-                }
-            }
-        }
-        candidates.addAll(silent);
+        candidates.addAll(shard.readersByHealth(params));
     }
 
     private void askInitialNodes() {
@@ -386,14 +373,10 @@ public final class QuorumScan implements InFlightRequest {
         callback.onValuesHeld(page.bytes());
     }
 
-    /** Periodically asks one more node, for as long as too few have responded. */
     private void scheduleHedge() {
-        timer = shard.schedule(hedgeDelayNanos, () -> {
-            if (!completion.isDeregistered()) {
-                askNext();
-                scheduleHedge();
-                decide();
-            }
+        timer = new HedgeTimer(shard, failoverNanos, () -> asked.stream().filter(this::awaits), isLate -> {
+            askNext();
+            decide();
         });
     }
 

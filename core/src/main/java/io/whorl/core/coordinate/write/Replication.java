@@ -255,7 +255,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     private boolean send(NodeId node, ReplicaMessage message) {
         SendResult sent = shard.isReachable(node) ? shard.send(node, inFormFor(node, message)) : SendResult.UNREACHABLE;
         if (sent == SendResult.SENT) {
-            shard.peers().writeLatencies().onRequest(node, number, shard.now());
+
             return true;
         }
         if (sent == SendResult.FULL ? mayRetry(node) : expectsReportFrom(node)) {
@@ -443,7 +443,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     private long overdueNanos(List<NodeId> nodes) {
         long latency = 0;
         for (int i = 0; i < nodes.size(); i++) {
-            latency = Math.max(latency, shard.peers().writeLatencies().timeoutNanos(nodes.get(i), 0));
+            latency = Math.max(latency, shard.peers().monitor().usualNanos(nodes.get(i)));
         }
         long timeout = params.deadlineNanos() - startedAt;
         return Math.min(
@@ -708,7 +708,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         if (countsAsTimeout && !tally.allResponded()) {
             for (NodeId node : tally.outstanding()) {
                 if (!node.equals(shard.self())) {
-                    shard.peers().onTimeout(node, startedAt);
+                    shard.peers().onTimeout(node);
                 }
             }
         }

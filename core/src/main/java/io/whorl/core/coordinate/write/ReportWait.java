@@ -34,10 +34,15 @@ final class ReportWait {
         PeerHealth peers = shard.peers();
         long halfTimeNanos = (deadlineNanos - startedAt) / 2;
         long waitedNanos = shard.now() - startedAt;
-        long maxSilenceNanos = Math.min(halfTimeNanos, UpdateFences.MAX_FENCE_NANOS + peers.roundTripNanos(node));
-        long untilSilent = maxSilenceNanos - Math.min(waitedNanos, peers.silenceNanos(node));
-        return continuesFor(
-                node, peers.isUnresponsive(node) ? Math.min(untilSilent, halfTimeNanos - waitedNanos) : untilSilent);
+        if (!peers.isConnected(node)) {
+            return continuesFor(
+                    node,
+                    Math.min(halfTimeNanos, PeerHealth.MAX_ARRIVAL_NANOS + peers.roundTripNanos(node)) - waitedNanos);
+        }
+        long silenceNanos = peers.isUnresponsive(node)
+                ? waitedNanos
+                : Math.min(waitedNanos, peers.monitor().silenceNanos(node));
+        return continuesFor(node, halfTimeNanos - silenceNanos);
     }
 
     /** Returns true if a put still waits for the node, which is overdue after the given time. */
@@ -48,7 +53,7 @@ final class ReportWait {
     /** Returns true if a put that could also act on a late report still waits for the node. It waits only for a healthy one. */
     boolean continuesBriefly(NodeId node, long overdueNanos) {
         PeerHealth peers = shard.peers();
-        return !peers.isSilent(node)
+        return !peers.isUnfitToLead(node)
                 && !peers.isDistant(node)
                 && peers.roundTripNanos(node) < MAX_BRIEF_NANOS
                 && continuesForPut(node, Math.min(overdueNanos, MAX_BRIEF_NANOS));
@@ -57,10 +62,11 @@ final class ReportWait {
     private boolean continuesFor(NodeId node, long remainingNanos) {
         cancel();
         if (remainingNanos > 0) {
-            timer = shard.schedule(remainingNanos, recheck);
+            timer = shard.schedule(
+                    Math.min(remainingNanos, shard.peers().monitor().nanosUntilSilent(node)), recheck);
         } else {
-            // If the node is cut off, it then counts as unresponsive, and later writes do not wait for it.
-            shard.peers().onTimeout(node, startedAt);
+
+            shard.peers().onTimeout(node);
         }
         return remainingNanos > 0;
     }

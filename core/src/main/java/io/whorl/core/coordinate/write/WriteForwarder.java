@@ -46,7 +46,7 @@ import java.util.function.Consumer;
  * false siblings. If all replica nodes are unreachable or have rejected a sloppy write, this node coordinates the write
  * itself, as a fallback node.
  *
- * <p>Because a forward that gets no response is never retried, a replica node that is suspected or has been quiet is
+ * <p>Because a forward that gets no response is never retried, a replica node that is overdue, suspected or quiet is
  * {@linkplain io.whorl.core.coordinate.ReachabilityChecks checked} first. If the node does not respond to the check, a
  * sloppy write skips it, and a write that needs a replica node tries it last.
  *
@@ -87,7 +87,7 @@ public final class WriteForwarder
     private boolean checksFallbacks;
 
     private NodeId coordinator;
-    private long forwardedAt;
+
     private int rejections;
     private String lastRejection = "";
     private Failure lastFailure;
@@ -210,9 +210,7 @@ public final class WriteForwarder
                     candidates.add(responsive++, replicaNode);
                 }
             } else if (shard.isReachable(replicaNode)) {
-                boolean tryLast = write.needsFirstReplica()
-                        ? shard.peers().isUnresponsive(replicaNode)
-                        : shard.peers().isSilent(replicaNode);
+                boolean tryLast = write.needsFirstReplica() && shard.peers().isUnfitToLead(replicaNode);
                 candidates.add(tryLast ? candidates.size() : responsive++, replicaNode);
             }
         }
@@ -224,7 +222,16 @@ public final class WriteForwarder
                 && shard.hasStopped(params.replicaId().partition());
         completion.setDeadline(params.deadlineNanos(), this);
         checkCandidates();
+        sortCandidates();
         tryNext();
+    }
+
+    private void sortCandidates() {
+        if (!write.needsFirstReplica()) {
+            shard.peers()
+                    .monitor()
+                    .sort(candidates, candidates.size(), params.replicaId().partition());
+        }
     }
 
     private void checkCandidates() {
@@ -290,6 +297,16 @@ public final class WriteForwarder
         }
     }
 
+    @Override
+    public void onStillUnchecked() {
+        if (awaitsCheck && !completion.isDeregistered() && !candidates.isEmpty()) {
+            sortCandidates();
+            if (!pendingChecks.contains(candidates.get(0))) {
+                tryNext();
+            }
+        }
+    }
+
     private void awaitCheck() {
         coordinator = null;
         awaitsCheck = true;
@@ -328,7 +345,7 @@ public final class WriteForwarder
                     params,
                     params.remainingNanos(shard),
                     shard.timestamps().highestReturned());
-            forwardedAt = shard.now();
+
             SendResult result = shard.forward(coordinator, forward, params);
             if (result == SendResult.SENT) {
                 shard.meters().add(Counter.FORWARDS);
@@ -482,7 +499,7 @@ public final class WriteForwarder
     @Override
     public void onDeadline() {
         if (coordinator != null) {
-            shard.peers().onTimeout(coordinator, forwardedAt);
+            shard.peers().onTimeout(coordinator);
             fail(RequestFailures.timedOut(0, required, "the forwarded write"));
         } else if (awaitsCheck) {
             fail(RequestFailures.unavailable(params, required, 0, "the write"));

@@ -172,7 +172,7 @@ class CrossZoneWritesTest {
         crossings(add(first, 5));
         WorldNode coordinator = relayTarget();
         WorldNode other = coordinator == second ? third : second;
-        world.loses = sent -> sent.to() == coordinator && carriesWrites(sent);
+        world.loses = sent -> sent.to() == coordinator && (carriesWrites(sent) || sent.from() == other);
         assertThat(await(other.write(counters, "k", Mutation.delete(), 0)).failure)
                 .isNull();
 

@@ -82,8 +82,9 @@ class StaleCountersTest {
     void an_add_counts_from_zero_at_a_node_that_has_missed_the_delete() {
         start(3, BucketOptions.builder());
         add(stale, 100, 3);
-        withholdWrites();
+        world.loses = message -> message.to() == stale;
         assertThat(nodes.get(0).delete(counters, "k").failure).isNull();
+        withholdWrites();
         add(stale, 1, 0);
         assertTotalAfterHealing(1);
     }

@@ -20,6 +20,7 @@ import io.whorl.core.meter.Counter;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.runtime.LaneProbes;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
@@ -142,7 +143,9 @@ class UpdateCoordinationTest {
         BucketDefinition bucket = bucket(Conflicts.LAST_WRITE_WINS);
         List<WorldNode> replicaNodes = TestPreferenceList.replicaNodes(nodes, bucket, "k");
         WorldNode caller = TestPreferenceList.fallbacks(nodes, bucket, "k").get(0);
-        world.loses = message -> message.to() == replicaNodes.get(0) && message.is(ReplicaMessage.Forward.class);
+        world.loses = message -> message.to() == replicaNodes.get(0)
+                && (message.is(ReplicaMessage.Forward.class)
+                        || LaneProbes.isProbe(message.envelope().message()));
         ReadResult absent = new ReadResult(List.of(), DotSet.empty());
         RecordingCallback<WriteResult> lost = new RecordingCallback<>();
         caller.node.submit(

@@ -14,6 +14,7 @@ import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.runtime.LaneProbes;
 import io.whorl.core.spi.Space;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
@@ -218,6 +219,7 @@ public class WriteForwarderTest {
     private List<RejectionReason> rejections() {
         return world.sent.stream()
                 .filter(message -> message.is(ReplicaMessage.RequestRejected.class))
+                .filter(message -> !LaneProbes.isProbe(message.envelope().message()))
                 .map(message ->
                         ((ReplicaMessage.RequestRejected) message.envelope().message()).reason())
                 .toList();

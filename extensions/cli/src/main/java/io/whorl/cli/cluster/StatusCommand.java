@@ -11,6 +11,7 @@ import io.whorl.cli.command.JsonOutput;
 import io.whorl.cli.command.TextTable;
 import io.whorl.internal.CountedNoun;
 import io.whorl.internal.status.QuorumLoss;
+import io.whorl.internal.status.SickMembers;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -111,6 +112,11 @@ public final class StatusCommand extends ClusterCommand {
         reports.forEach(report -> table.add(row(report, newest)));
         print(table, null);
         summary.lines().forEach(line -> print(line, null));
+        reports.stream()
+                .flatMap(report -> report.response().stream())
+                .flatMap(health -> SickMembers.describe(health.status(), health.metrics()).stream())
+                .distinct()
+                .forEach(sentence -> print("sick: " + sentence + " " + SickMembers.REMEDY, null));
         reports.stream().filter(MemberReport::isMissing).forEach(report -> print(report.describeFailure(), null));
     }
 

@@ -13,6 +13,7 @@ import java.util.function.UnaryOperator;
 public final class ClusterBuilder {
     private final World world;
     final String name;
+    long maxLatencyNanos = Long.MAX_VALUE;
     final Set<FaultClass> excludedFaults = EnumSet.copyOf(SimulatedCluster.DESTRUCTIVE_FAULTS);
     OptionalInt nodes;
     UnaryOperator<Config> options = UnaryOperator.identity();
@@ -27,6 +28,12 @@ public final class ClusterBuilder {
 
     public ClusterBuilder nodes(int count) {
         nodes = OptionalInt.of(count);
+        return this;
+    }
+
+    /** Limits the latency of the network, which the seed draws. */
+    public ClusterBuilder maxLatency(long nanos) {
+        maxLatencyNanos = nanos;
         return this;
     }
 

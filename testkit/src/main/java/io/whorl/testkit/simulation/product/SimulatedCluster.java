@@ -50,6 +50,7 @@ public final class SimulatedCluster {
     private final SplitMixRandom random;
     private final SimulationOptions options;
     private final UnaryOperator<Config> change;
+    private final long latencyNanos;
     private final SimulatedNetwork network;
     private final HostRegistry registry = new HostRegistry();
     private final List<EmbeddedNodeLauncher> launchers = new ArrayList<>();
@@ -63,9 +64,10 @@ public final class SimulatedCluster {
         this.random = world.random("cluster-" + name);
         this.options = SimulationOptions.drawForCallers(random.fork("options"), builder.nodes);
         this.change = builder.options;
+        this.latencyNanos = Math.min(options.latency(), builder.maxLatencyNanos);
         Kernel kernel = world.kernel();
         this.network = new SimulatedNetwork(
-                kernel, random.fork("network"), World.FIRST_MACHINE + World.MAX_MACHINES, options.latency());
+                kernel, random.fork("network"), World.FIRST_MACHINE + World.MAX_MACHINES, latencyNanos);
         PowerLossLimit lossLimit = new PowerLossLimit(kernel, registry, builder.permitsDataLoss);
         for (int i = 0; i < options.nodes() + MemberFaults.SPARE_HOSTS; i++) {
             SimulatedHost host = new SimulatedHost(
@@ -263,7 +265,7 @@ public final class SimulatedCluster {
     /** Describes what was drawn, for the report of a violation. */
     String describe() {
         return "cluster " + name + " of " + options.nodes() + " nodes with " + options.lanes() + " lanes, "
-                + options.partitions() + " partitions, latency " + options.latency() / Kernel.MICRO + " us, faults "
+                + options.partitions() + " partitions, latency " + latencyNanos / Kernel.MICRO + " us, faults "
                 + injector.rates();
     }
 }

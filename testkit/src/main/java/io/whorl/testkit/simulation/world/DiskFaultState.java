@@ -4,6 +4,7 @@ package io.whorl.testkit.simulation.world;
 public final class DiskFaultState {
     private long slowUntil;
     private long fullUntil;
+    private long hangsUntil;
     private long meanTaskNanos;
     private long syncsHeldUntil;
     private boolean failsNextStep;
@@ -17,6 +18,12 @@ public final class DiskFaultState {
     /** Makes every task of the host's lanes take about this long, which limits their throughput; 0 for no limit. */
     public void setMeanTaskNanos(long nanos) {
         meanTaskNanos = nanos;
+    }
+
+    /** Makes the disk hang until the given time. The lanes of the data stand still, and no sync completes. */
+    public void hangUntil(long time) {
+        hangsUntil = time;
+        holdSyncsUntil(time);
     }
 
     /** Makes the disk reject batches until the given time. Reads still succeed. */
@@ -41,6 +48,10 @@ public final class DiskFaultState {
 
     boolean isSlow(long now) {
         return now < slowUntil;
+    }
+
+    long hangsUntil() {
+        return hangsUntil;
     }
 
     long meanTaskNanos() {
@@ -77,6 +88,7 @@ public final class DiskFaultState {
     /** Clears all faults. */
     public void clear() {
         slowUntil = 0;
+        hangsUntil = 0;
         meanTaskNanos = 0;
         fullUntil = 0;
         syncsHeldUntil = 0;

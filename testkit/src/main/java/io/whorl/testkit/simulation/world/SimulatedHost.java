@@ -286,7 +286,7 @@ public final class SimulatedHost {
         storage = createStorage(processRandom.fork("storage"));
         List<Lane> dataLanes = new ArrayList<>();
         for (int i = 0; i < lanes; i++) {
-            dataLanes.add(new SimulatedLane(kernel, ownProcess, clock, processRandom.fork("lane-" + i)));
+            dataLanes.add(new SimulatedLane(kernel, ownProcess, clock, processRandom.fork("lane-" + i)).usingDisk());
         }
         Lane clusterLane = new SimulatedLane(kernel, ownProcess, clock, processRandom.fork("lane-of-the-cluster"));
         Ports ports = new Ports(

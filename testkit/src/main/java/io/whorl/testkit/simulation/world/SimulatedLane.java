@@ -26,6 +26,7 @@ final class SimulatedLane implements Lane {
     private boolean awake;
     private boolean running;
     private boolean stopped;
+    private boolean usesDisk;
 
     private record QueuedLaneTask(long cause, Runnable body) {}
 
@@ -56,6 +57,12 @@ final class SimulatedLane implements Lane {
         }
     }
 
+    /** Makes this lane stand still while the disk hangs. */
+    SimulatedLane usingDisk() {
+        usesDisk = true;
+        return this;
+    }
+
     private boolean isOpen() {
         return process.isAlive() && !stopped;
     }
@@ -72,7 +79,9 @@ final class SimulatedLane implements Lane {
     private void wake() {
         if (!awake) {
             awake = true;
-            process.after(random.between(1, maxTaskNanos()), this::runNext);
+            long hangNanos =
+                    usesDisk ? Math.max(0, process.host().disk().faults().hangsUntil() - kernel.now()) : 0;
+            process.after(hangNanos + random.between(1, maxTaskNanos()), this::runNext);
         }
     }
 

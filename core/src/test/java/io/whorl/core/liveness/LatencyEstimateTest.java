@@ -1,14 +1,12 @@
-package io.whorl.core.coordinate;
+package io.whorl.core.liveness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.core.ring.NodeId;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class PeerLatenciesTest {
+class LatencyEstimateTest {
     private static final long MILLISECOND = 1_000_000;
-    private static final NodeId PEER = new NodeId(1);
 
     @Test
     void the_first_sample_is_the_mean_and_half_of_it_the_deviation() {
@@ -41,29 +39,5 @@ class PeerLatenciesTest {
             latency = latency.withSample(80 * MILLISECOND);
         }
         assertThat(latency.timeoutNanos()).isGreaterThan(80 * MILLISECOND);
-    }
-
-    @Test
-    void one_request_at_a_time_is_timed_and_other_responses_yield_no_sample() {
-        PeerLatencies latencies = new PeerLatencies();
-        assertThat(latencies.timeoutNanos(PEER, -1)).isEqualTo(-1);
-        latencies.onRequest(PEER, 1, 0);
-        latencies.onRequest(PEER, 2, MILLISECOND);
-        latencies.onResponse(PEER, 2, 2 * MILLISECOND);
-        assertThat(latencies.timeoutNanos(PEER, -1)).isEqualTo(-1);
-        latencies.onResponse(PEER, 1, 4 * MILLISECOND);
-        latencies.onResponse(PEER, 1, 400 * MILLISECOND);
-        assertThat(latencies.timeoutNanos(PEER, -1)).isEqualTo(12 * MILLISECOND);
-    }
-
-    @Test
-    void a_lost_request_yields_no_sample_and_the_next_one_is_timed() {
-        PeerLatencies latencies = new PeerLatencies();
-        latencies.onRequest(PEER, 1, 0);
-        latencies.onRequest(PEER, 2, 20_000 * MILLISECOND);
-        latencies.onResponse(PEER, 1, 20_001 * MILLISECOND);
-        assertThat(latencies.timeoutNanos(PEER, -1)).isEqualTo(-1);
-        latencies.onResponse(PEER, 2, 20_002 * MILLISECOND);
-        assertThat(latencies.timeoutNanos(PEER, -1)).isEqualTo(6 * MILLISECOND);
     }
 }

@@ -1,0 +1,103 @@
+package io.whorl.core.runtime;
+
+import io.whorl.core.coordinate.PeerNetwork;
+import io.whorl.core.liveness.PeerMonitor;
+import io.whorl.core.message.Message;
+import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.Urgency;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Transport.SendResult;
+
+/**
+ * Connects a node's {@link PeerMonitor} to its messages. A probe is a read of a bucket that cannot exist. Every release
+ * rejects that on the lane of its partition, without reading the disk. Thread-safe.
+ */
+public final class LaneProbes implements PeerMonitor.PeerProber {
+
+    private static final long NO_BUCKET = Long.MAX_VALUE;
+    private static final byte[] KEY = {0};
+
+    /** A lane drops a request that has waited for longer than its timeout. */
+    private static final long TIMEOUT_NANOS = 10_000_000_000L;
+
+    private final NodeContext context;
+    private final PeerNetwork network;
+    private final PeerMonitor monitor;
+
+    LaneProbes(NodeContext context, PeerNetwork network) {
+        this.context = context;
+        this.network = network;
+        this.monitor = new PeerMonitor(new GuardedLane(context.ports().cluster(), context::runGuarded), this);
+    }
+
+    /** Returns true for a probe and for its response. */
+    public static boolean isProbe(Message message) {
+        return (message instanceof ReplicaMessage.Read read && read.replica().bucket() == NO_BUCKET)
+                || (message instanceof ReplicaMessage.RequestRejected rejection
+                        && rejection.replica().bucket() == NO_BUCKET);
+    }
+
+    PeerMonitor monitor() {
+        return monitor;
+    }
+
+    /** Has the monitor watch a message that is about to be sent, if a caller waits for its response. */
+    void onSending(NodeId to, Message message) {
+        long number = message.request();
+        if (number == 0 || message.urgency() != Urgency.CALLER || isProbe(message)) {
+            return;
+        }
+        // The frequent messages are tested by class, because instanceof with an interface is slow before JDK 23.
+        if (message instanceof ReplicaMessage.Replicate write) {
+            monitor.onRequest(to, number, write.replica().partition(), true);
+        } else if (message instanceof ReplicaMessage.Read read) {
+            monitor.onRequest(to, number, read.replica().partition(), true);
+        } else if (message instanceof RegisterMessage register) {
+            monitor.onRequest(
+                    to,
+                    number,
+                    register.replica().partition(),
+                    register instanceof RegisterMessage.RegisterReplicaRequest);
+        } else if (message instanceof ReplicaMessage request) {
+            monitor.onRequest(to, number, request.replica().partition(), false);
+        }
+    }
+
+    /** Reports a message from a peer's lane to the monitor. Returns false if the message concerns only the monitor. */
+    public boolean onReceived(NodeId from, Message message, long now) {
+        boolean isResponse = message.urgency() == Urgency.RESPONSE;
+        if (isResponse) {
+            monitor.onResponse(from, message.request(), now);
+        }
+        if (isProbe(message)) {
+            // A probe comes from the peer's monitor, which also runs while the peer's lanes hang.
+            return !isResponse;
+        }
+        monitor.onActivity(from);
+        return true;
+    }
+
+    @Override
+    public long nextRequestNumber() {
+        return network.nextRequestNumber();
+    }
+
+    @Override
+    public boolean sendProbe(NodeId peer, long number, int partition) {
+        Message probe = new ReplicaMessage.Read(
+                number, new ReplicaId(NO_BUCKET, partition), 0, KEY, false, false, TIMEOUT_NANOS);
+        return network.send(peer, context.epoch(), probe) != SendResult.UNREACHABLE;
+    }
+
+    @Override
+    public long distanceNanos(NodeId peer) {
+        return network.distanceNanos(peer);
+    }
+
+    @Override
+    public boolean isSuspected(NodeId peer) {
+        return network.isSuspected(peer);
+    }
+}
