@@ -1,5 +1,6 @@
 package io.whorl.benchmarks.sidebyside.contender;
 
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageCache;
@@ -56,6 +57,11 @@ final class CountingStorageEngine implements StorageEngine {
     @Override
     public boolean hasSpace() {
         return storage.hasSpace();
+    }
+
+    @Override
+    public boolean hasLostEntries(ReplicaId replica) {
+        return storage.hasLostEntries(replica);
     }
 
     @Override
