@@ -1,5 +1,6 @@
 package io.whorl.testkit.simulation;
 
+import io.whorl.api.Conflicts;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
@@ -330,12 +331,23 @@ final class ConvergencePhase {
                 if (bucket.options().counters() && hostRegistry.hasAllReplicaNodes(bucket, key.key)) {
                     countingClients.check(key, record);
                 }
-                // A sweep needs the clocks of a majority of all members.
-                if (record.hasExpiringValue() && hostRegistry.hasNoLostHosts()) {
+                if (record.hasExpiringValue() && canSweep(bucket, key.key)) {
                     history.expirationCheck().checkSettled(record, hostRegistry.replicaHosts(bucket, key.key));
                 }
             });
         }
+    }
+
+    /**
+     * A sweep needs the clocks of a majority of the members. It waits for the key's replica nodes, and in a last-write-wins
+     * bucket for the hints of every member.
+     */
+    private boolean canSweep(BucketDefinition bucket, byte[] key) {
+        return hostRegistry.hasNoLostHosts()
+                || 2 * hostRegistry.surviving().size()
+                                > hostRegistry.inService().size()
+                        && hostRegistry.hasAllReplicaNodes(bucket, key)
+                        && bucket.options().conflicts() != Conflicts.LAST_WRITE_WINS;
     }
 
     private List<BucketDefinition> allBuckets() {
@@ -458,12 +470,13 @@ final class ConvergencePhase {
     }
 
     /**
-     * Checks guarantee P4: settled replicas exchange no repair messages. There are two exceptions. A fallback node may
-     * only now forward the hints that it kept for a permanently lost node, and replicas compare their contents before
-     * they sweep an expired counter. In both cases the traffic must stop afterwards.
+     * Checks guarantee P4: settled replicas exchange no repair messages. There are three exceptions. A fallback node may
+     * only now forward the hints that it kept for a permanently lost node, replicas compare their contents before they
+     * sweep an expired counter, and they spread the deletes of a sweep. In each case the traffic must stop afterwards.
      */
     private boolean checkQuiet() {
         long sweepDeadline = kernel.now() + COUNTER_SWEEP_TIMEOUT_NANOS;
+        long spreadDeadline = 0;
         while (true) {
             long before = network.repairMessages();
             long swept = history.sweepCount();
@@ -471,10 +484,13 @@ final class ConvergencePhase {
             boolean sweepsCounters = kernel.now() < sweepDeadline && holdsExpiringCounter();
             kernel.runUntil(kernel.now() + 3 * options.roundNanos());
             long sent = network.repairMessages() - before;
-            if (sent == 0 || history.sweepCount() > swept) {
+            if (sent == 0) {
                 return true;
             }
-            if (hintCount() >= hintsBefore && !sweepsCounters) {
+            if (history.sweepCount() > swept) {
+                spreadDeadline = Math.min(kernel.now(), sweepDeadline) + options.settleTimeoutNanos();
+            }
+            if (hintCount() >= hintsBefore && !sweepsCounters && kernel.now() > spreadDeadline) {
                 return reportViolation(
                         Checker.REPAIR_TRAFFIC,
                         sent + " repair messages were sent although nothing was left to repair");

@@ -10,6 +10,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.testkit.simulation.checks.History;
 import io.whorl.testkit.simulation.checks.LateWriteCheck;
 import io.whorl.testkit.simulation.checks.OutcomeCheck;
+import io.whorl.testkit.simulation.checks.ReadResponseTracker;
 import io.whorl.testkit.simulation.checks.SiblingReportTracker;
 import io.whorl.testkit.simulation.clients.AppendingClients;
 import io.whorl.testkit.simulation.clients.BatchingClients;
@@ -109,7 +110,8 @@ final class SimulationRun {
                 && random.fork("linearizable").chance(REGISTERS_PROBABILITY);
         configureInitialNodes(random.fork("versions"));
         this.outcomes = new OutcomeCheck(kernel, history, violations, options);
-        network.setObserver(new SiblingReportTracker(history, outcomes.replacements()));
+        network.setObserver(
+                new SiblingReportTracker(history, outcomes.replacements()).andThen(new ReadResponseTracker(history)));
         Workload workload = simulation.workload().orElse(Workload.mixed(options.putPercent(), options.deletePercent()));
         this.clients = new SimulatedClients(
                 kernel, hostRegistry.all(), options, workload, history, outcomes, random.fork("clients"));

@@ -13,8 +13,7 @@ import java.util.Optional;
 /**
  * Checks that only replica nodes report a key as absent. A replica fills its response with its seen-set, so the
  * response's context is never empty once the replica has seen any write. A read that returns an empty context has
- * therefore relied on fallback nodes alone. The check is skipped if a replica loses data during the read, and once
- * a replica is damaged, because it may not have noticed that yet.
+ * therefore relied on fallback nodes alone. The check is skipped if a replica loses data during the read.
  */
 final class AbsenceCheck {
     private final History history;
@@ -31,7 +30,6 @@ final class AbsenceCheck {
     /** Called when a read has returned; {@code context} is the context of its result. */
     void onReadCompleted(ReplicaId replica, ClientRequest read, DotSet context) {
         if (context.isEmpty()
-                && !history.replica(replica).wasDamaged
                 && history.replica(replica).lastLossAt < read.startedAt
                 && read.replicasHadSeenWrites
                 && allReplicasHaveSeenWrites(replica, read)) {

@@ -43,7 +43,7 @@ public final class ClientRequest {
     /** The request's own choice of strict or sloppy quorums, or empty to use the bucket's. */
     final Optional<Quorums> quorums;
 
-    final long startedAt;
+    public final long startedAt;
     /** The newest epoch that the node knew when the request began. */
     public final long epoch;
 
@@ -66,7 +66,7 @@ public final class ClientRequest {
     public boolean ended;
     public boolean acknowledged;
     public Outcome outcome;
-    /** True if a write was acknowledged by a full quorum of stable slots before any host had a hint of it. */
+    /** True if the quorum was a full one of stable slots. For a write, no host had a hint of it by then. */
     boolean neededNoFallback;
 
     /** The counter's value that an acknowledged add has returned, if the add asked for it. */
@@ -104,6 +104,12 @@ public final class ClientRequest {
     Map<WriteEvent, Integer> restoredWrites = Map.of();
     /** For a read, true if every replica node had a non-empty seen-set when it began. */
     boolean replicasHadSeenWrites;
+
+    /** For a sloppy get, how often its coordinator has begun to ask other nodes. */
+    int readAttempts;
+
+    /** For a sloppy get, the other hosts whose responses have arrived. */
+    final BitSet readResponders = new BitSet();
 
     public ClientRequest(
             long number,
@@ -183,7 +189,7 @@ public final class ClientRequest {
         return state.bucket(bucket.number()).map(current -> state.slots(current, partition));
     }
 
-    /** Returns true if the quorum of this acknowledged write consisted of replica nodes. */
+    /** Returns true if the quorum of this successful request consisted of replica nodes. */
     boolean hadReplicaQuorum() {
         return isStrict() || neededNoFallback;
     }

@@ -38,7 +38,9 @@ public final class CountCheck {
         for (ClientRequest read : reads) {
             KeyHistory key = history.replica(replica).key(read.key);
             List<WriteEvent> included = read.requiredWrites.stream()
-                    .filter(write -> !regularity.mayMiss(read, write) && regularity.isGuaranteed(write.request, read))
+                    .filter(write -> read.isStrict()
+                            && !regularity.mayMiss(read, write)
+                            && regularity.isGuaranteed(write.request, read))
                     .toList();
             min += included.stream().anyMatch(write -> leavesValue(key, write)) ? 1 : 0;
             max += replacesAllValues(key, included) ? 0 : 1;

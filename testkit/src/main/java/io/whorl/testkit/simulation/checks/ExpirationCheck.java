@@ -36,8 +36,25 @@ public final class ExpirationCheck {
 
     private final History history;
 
+    /** The oldest epoch to which a disk was rolled back. */
+    private long rolledBackEpoch = Long.MAX_VALUE;
+
     ExpirationCheck(History history) {
         this.history = history;
+    }
+
+    void onDiskRolledBack(SimulatedHost host) {
+        StoredLayout.state(host.disk()).ifPresent(state -> rolledBackEpoch = Math.min(rolledBackEpoch, state.epoch()));
+    }
+
+    /** Returns the epoch of the node that is furthest behind, including the nodes that are down. */
+    long oldestKnownEpoch() {
+        return history.hosts().stream()
+                .filter(host -> host.isRunning() || host.isInService() && !host.isDead())
+                .map(host -> host.isRunning() ? host.node().state() : StoredLayout.state(host.disk()))
+                .mapToLong(state -> state.map(ClusterState::epoch).orElse(0L))
+                .min()
+                .orElse(0);
     }
 
     /**
@@ -69,7 +86,7 @@ public final class ExpirationCheck {
         if (event.expiry == 0) {
             return false;
         }
-        for (ClusterState state : history.epochs().from(0)) {
+        for (ClusterState state : history.epochs().from(Math.min(event.oldestEpoch, rolledBackEpoch))) {
             int passed = 0;
             for (Member member : state.members()) {
                 SimulatedHost host = history.hostRegistry().hostOf(member.id());

@@ -102,6 +102,9 @@ public final class History implements HostObserver {
     @Override
     public void dataLost(SimulatedHost host, boolean synced) {
         losses.onDataLost(host, synced);
+        if (synced) {
+            expirationCheck.onDiskRolledBack(host);
+        }
     }
 
     @Override
@@ -213,6 +216,11 @@ public final class History implements HostObserver {
                 losses.onRebuildStarted(
                         host, replica, replica.seenBy(host.index()).minus(remaining));
                 replica.startRebuild(host.index(), host.incarnation(), remaining);
+            }
+            if (change instanceof WriteBatch.DeleteEntry delete
+                    && delete.space() == Space.META
+                    && StoredLayout.isHealthKey(delete.key())) {
+                replica(StoredLayout.replicaOfHealthKey(delete.key())).onHealthy(host.index(), now());
             }
             if (change instanceof WriteBatch.PutEntry put && put.space() == Space.DOTS) {
                 onDotLogged(host, batch, put);
@@ -544,6 +552,7 @@ public final class History implements HostObserver {
             if (sibling.dot().equals(event.dot)) {
                 event.timestamp = sibling.timestamp();
                 event.expiry = sibling.expiry();
+                event.oldestEpoch = event.expiry == 0 ? 0 : expirationCheck.oldestKnownEpoch();
                 event.value = event.request.adds() ? sibling.value() : event.value;
             }
         }

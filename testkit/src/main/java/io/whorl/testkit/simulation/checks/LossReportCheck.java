@@ -9,7 +9,6 @@ import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.ViolationLog;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 
 /**
  * Checks that data loss is reported when an operator voids guarantee P1: if the last copy of a partition is removed
@@ -31,28 +30,27 @@ public final class LossReportCheck {
      * @param states the states of all epochs, in order
      */
     public void check(Iterable<ClusterState> states) {
-        TreeSet<String> reportedBuckets = new TreeSet<>();
-        hostRegistry.all().forEach(host -> reportedBuckets.addAll(host.bucketsWithDataLoss()));
+
         ClusterState newest = hostRegistry.newestState().orElseThrow();
         ClusterState before = null;
         for (ClusterState state : states) {
             // If an epoch was not observed, its changes are unknown.
             if (before != null && before.epoch() + 1 == state.epoch()) {
-                check(before, state, newest, reportedBuckets);
+                check(before, state, newest);
             }
             before = state;
         }
     }
 
-    private void check(ClusterState before, ClusterState after, ClusterState newest, TreeSet<String> reportedBuckets) {
+    private void check(ClusterState before, ClusterState after, ClusterState newest) {
         if (after.members().stream().noneMatch(member -> member.status() == Member.MembershipStatus.REMOVED)) {
             return;
         }
         for (BucketDefinition bucket : after.buckets()) {
             for (int partition = 0; partition < after.ring().partitions(); partition++) {
                 if (newest.bucket(bucket.number()).isPresent()
-                        && !reportedBuckets.contains(bucket.name())
-                        && lostLastCopy(before, after, bucket, partition)) {
+                        && lostLastCopy(before, after, bucket, partition)
+                        && !isReported(before, bucket, partition)) {
                     violations.add(
                             Checker.LOST_WRITE,
                             "the last copy of partition " + partition + " of bucket '" + bucket.name()
@@ -61,6 +59,16 @@ public final class LossReportCheck {
                 }
             }
         }
+    }
+
+    /** A report names no partitions, but it names the nodes that had the last copies. */
+    private boolean isReported(ClusterState before, BucketDefinition bucket, int partition) {
+        List<NodeId> readers = before.slots(before.bucket(bucket.number()).orElseThrow(), partition)
+                .readers();
+        return hostRegistry.all().stream()
+                .flatMap(host -> host.reportedLosses().stream())
+                .filter(loss -> loss.bucket().equals(bucket.name()))
+                .anyMatch(loss -> readers.stream().map(NodeId::toString).anyMatch(loss.holders()::contains));
     }
 
     private static boolean lostLastCopy(

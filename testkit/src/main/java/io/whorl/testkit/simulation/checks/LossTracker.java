@@ -85,7 +85,6 @@ public final class LossTracker {
         }
         ReplicaHistory replica = history.replica(
                 space == Space.META ? StoredLayout.replicaOfCheckpoint(stored) : StoredLayout.replica(stored));
-        replica.wasDamaged = true;
         for (KeyHistory key : replica.keys.values()) {
             if (space != Space.RECORDS || Arrays.equals(key.key, StoredLayout.keyOfRecord(stored))) {
                 for (WriteEvent event : key.events) {
@@ -103,7 +102,7 @@ public final class LossTracker {
      * dot, and a missing record in a quarantined replica does not prove that the key was deleted.
      */
     void onRebuildStarted(SimulatedHost host, ReplicaHistory replica, DotSet dropped) {
-        replica.wasDamaged = true;
+        replica.onDamageFound(host.index(), history.now());
         for (Dot dot : dropped.dots()) {
             ReplicaHistory.KeyedEvent keyed = replica.event(dot);
             if (keyed != null) {

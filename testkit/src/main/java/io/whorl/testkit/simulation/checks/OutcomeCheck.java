@@ -148,10 +148,16 @@ public final class OutcomeCheck {
                 regularity.onAcknowledged(key(request), event);
             }
         } else if (result instanceof ReadResult read) {
+            request.neededNoFallback = !request.isStrict()
+                    && ReadResponseTracker.hadOnlyReplicas(history, request)
+                    && !wereTwoReplicasPartitioned(request);
             requireWritten(request, read);
             absences.onReadCompleted(replica(request), request, read.history());
             regularity.onReadCompleted(key(request), request, key(request).exact(read.history()));
-            kernel.probes().hitIf(Probe.READ_OF_A_MOVING_SLOT, !request.requiredWrites.isEmpty() && isMoving(request));
+            kernel.probes()
+                    .hitIf(
+                            Probe.READ_OF_A_MOVING_SLOT,
+                            request.isStrict() && !request.requiredWrites.isEmpty() && isMoving(request));
         }
     }
 
@@ -343,7 +349,7 @@ public final class OutcomeCheck {
                         Probe.ABSENT_AFTER_DELETE,
                         result.siblings().isEmpty()
                                 && !replica.key(request.key).events.isEmpty());
-        kernel.probes().hitIf(Probe.REGULAR_READ, !request.requiredWrites.isEmpty());
+        kernel.probes().hitIf(Probe.REGULAR_READ, request.hadReplicaQuorum() && !request.requiredWrites.isEmpty());
         for (Sibling sibling : result.siblings()) {
             ReplicaHistory.KeyedEvent keyed = replica.event(sibling.dot());
             if (keyed == null

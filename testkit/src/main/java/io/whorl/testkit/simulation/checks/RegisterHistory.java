@@ -229,15 +229,20 @@ public final class RegisterHistory {
                     first = Math.min(first, operations.get(i).endedAt);
                 }
             }
+            List<SearchState> successors = new ArrayList<>();
             for (int i = 0; i < operations.size(); i++) {
                 RecordedRegisterCall next = operations.get(i);
                 if ((state.done & 1L << i) == 0 && next.calledAt < first && next.endedAt > state.latest) {
                     SearchState after = after(state, next, state.done | 1L << i);
-                    if (after != null) {
-                        stack.push(after);
+                    if (after != null && next.outcome == RegisterCallOutcome.UNCHANGED && next.value != UNREAD_VALUE) {
+                        stack.push(after); // ordering a read at once excludes no other order
+                        return;
+                    } else if (after != null) {
+                        successors.add(after);
                     }
                 }
             }
+            successors.forEach(stack::push);
         }
 
         /** Returns the state after the operation, or null if the operation cannot be linearized next. */

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
  * Checks guarantee P5: with strict quorums and R + W &gt; N, a read that starts after a write was acknowledged returns
  * that write, or a write that had seen it.
  *
- * <p>The guarantee applies to a write that needed no fallback node and a strict read, if their own quorums add up to
+ * <p>The guarantee applies to a write and a read that needed no fallback node, if their own quorums add up to
  * more than the number of slots. A stale read is excused, and counted, only while a host lacks a copy that it has lost
  * to a power loss or a disk fault, or if the slots have moved since. If the key's slots move between the two requests,
  * the guarantee applies to requests with at least their bucket's quorums. It does not apply
@@ -38,7 +38,7 @@ public final class RegularityCheck {
         return excused;
     }
 
-    /** Records an acknowledged write, which all strict reads that begin later must include. */
+    /** Records an acknowledged write, which the reads that begin later must include. */
     void onAcknowledged(KeyHistory key, WriteEvent event) {
         if (!event.request.hadReplicaQuorum()) {
             return;
@@ -56,18 +56,17 @@ public final class RegularityCheck {
 
     /** Called when a read begins. */
     void onReadStarted(KeyHistory key, ClientRequest read) {
-        if (read.isStrict()) {
-            read.requiredWrites = List.copyOf(key.requiredWrites);
-            read.restoredWrites = key.requiredWrites.stream()
-                    .filter(event -> event.hasLostCopy() && event.isRestored())
-                    .collect(Collectors.toMap(event -> event, event -> event.losses));
-        }
+
+        read.requiredWrites = List.copyOf(key.requiredWrites);
+        read.restoredWrites = key.requiredWrites.stream()
+                .filter(event -> event.hasLostCopy() && event.isRestored())
+                .collect(Collectors.toMap(event -> event, event -> event.losses));
     }
 
     /** Called when a read has returned; {@code history} is the context of its result. */
     void onReadCompleted(KeyHistory key, ClientRequest read, DotSet history) {
         for (WriteEvent event : read.requiredWrites) {
-            if (!isGuaranteed(event.request, read)) {
+            if (!isAsGoodAsStrict(read, event.request) || !isGuaranteed(event.request, read)) {
                 continue;
             }
             checked++;
@@ -84,6 +83,12 @@ public final class RegularityCheck {
         }
     }
 
+    /** Replicas that are catching up serve sloppy reads too, so a move can hide a write from those. */
+    private boolean isAsGoodAsStrict(ClientRequest read, ClientRequest write) {
+        return read.isStrict()
+                || read.neededNoFallback && (!epochs.slotsHaveMoved() || epochs.overlapOnStableSlots(write, read));
+    }
+
     /** Returns true if a lost copy can explain that the read misses the write. A move can pass the gap on to a new owner. */
     boolean mayMiss(ClientRequest read, WriteEvent write) {
         boolean isRestored = read.restoredWrites.getOrDefault(write, 0) == write.losses
@@ -97,6 +102,7 @@ public final class RegularityCheck {
      * guarantee once the key's slots move.
      */
     public boolean isGuaranteed(ClientRequest write, ClientRequest read) {
+
         if (epochs.slotsHaveMoved()) {
             return epochs.readQuorumsOverlapWrites(read.bucket.number())
                             && epochs.optionsOf(read.bucket.number()).stream()

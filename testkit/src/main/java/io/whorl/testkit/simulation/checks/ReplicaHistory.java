@@ -8,6 +8,7 @@ import io.whorl.core.version.Record;
 import io.whorl.core.version.RetiredIncarnations;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,9 +18,12 @@ import java.util.function.Supplier;
 /** All writes to one partition of a bucket, and which of them each host has stored according to its disk. */
 public final class ReplicaHistory {
     final ReplicaId id;
-    /** True if a host's copy of this partition was damaged. The host may notice that at any later time. */
-    boolean wasDamaged;
-    /** When a host last lost writes of this partition with its power or its disk. */
+    /** The hosts that have begun to rebuild a damaged copy of this partition, and have not finished. */
+    private final BitSet rebuilding = new BitSet();
+
+    /** For each host, when it last finished such a rebuild. */
+    private final long[] rebuiltAt;
+    /** When a host last lost writes of this partition with its power, with its disk or in a rebuild. */
     long lastLossAt = -1;
     /** For each host, the number of records and log entries that it has written: at least one for each merge. */
     final int[] changeCounts;
@@ -48,6 +52,7 @@ public final class ReplicaHistory {
         this.incarnations = new long[hosts];
         this.generations = new int[hosts];
         this.changeCounts = new int[hosts];
+        this.rebuiltAt = new long[hosts];
         Arrays.fill(seen, DotSet.empty());
         Arrays.fill(erased, DotSet.empty());
     }
@@ -111,6 +116,23 @@ public final class ReplicaHistory {
         generations[host] = incarnations[host] == incarnation ? generations[host] + 1 : 1;
         incarnations[host] = incarnation;
         seen[host] = dots;
+    }
+
+    void onDamageFound(int host, long now) {
+        rebuilding.set(host);
+        lastLossAt = now;
+    }
+
+    void onHealthy(int host, long now) {
+        if (rebuilding.get(host)) {
+            rebuilding.clear(host);
+            rebuiltAt[host] = now;
+        }
+    }
+
+    /** Returns true if the host was rebuilding a damaged copy at the given time or later. */
+    boolean wasRebuildingSince(int host, long instant) {
+        return rebuilding.get(host) || rebuiltAt[host] >= instant;
     }
 
     /** Records that a host has erased its replica, including the seen-set. */

@@ -129,8 +129,8 @@ public final class SiblingReportTracker implements MessageObserver {
         int changes = write.replica.changeCounts[host.index()] - write.events.get(0).changeCountsBefore[host.index()];
         return changes >= REMEMBERED_MERGES
                 || host.process().age() <= history.now() - write.startedAt
-                || host.process().hadFullDisk()
-                || write.replica.wasDamaged
+                || host.process().hadFullDiskSince(write.startedAt)
+                || write.replica.wasRebuildingSince(host.index(), write.startedAt)
                 || history.epochs().stableSlots(write, write.epoch).isEmpty();
     }
 

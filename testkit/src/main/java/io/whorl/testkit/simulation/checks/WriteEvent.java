@@ -35,6 +35,9 @@ public final class WriteEvent {
 
     /** The time at which the value expires, or 0 if it never does. */
     public long expiry;
+
+    /** For a value that expires, the oldest epoch by whose members a node could tell the time when it was written. */
+    long oldestEpoch;
     /** True if the value may have expired. */
     boolean mayBeGone;
 

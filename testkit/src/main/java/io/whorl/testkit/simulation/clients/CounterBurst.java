@@ -14,7 +14,7 @@ import java.util.List;
  * The clients of a rate limit. Through random nodes, they add 1 to a new counter at the same instant, each with another
  * expiry that it asks to apply only if it is the first. No total may exceed the number of adds. If one actor has
  * coordinated all adds, which only a fault prevents, the n-th add must return n, and all must store the first one's
- * expiry.
+ * expiry. Unless a node was silent, the totals must differ even if the coordinator has changed.
  */
 final class CounterBurst {
     private static final int ADDS = 6;
@@ -64,6 +64,18 @@ final class CounterBurst {
             report("several nodes of a healthy cluster have coordinated the ordered adds " + applied);
         } else if (hasOneCoordinator && applied.stream().allMatch(this::isIntact)) {
             checkOrder(applied);
+        } else if (applied.stream().allMatch(this::isIntact)) {
+            checkDistinctTotals();
+        }
+    }
+
+    private void checkDistinctTotals() {
+        List<Long> totals = adds.stream()
+                .filter(add -> add.acknowledged && calls.isOrderedSince(add))
+                .map(add -> add.total)
+                .toList();
+        if (totals.stream().distinct().count() < totals.size()) {
+            report("no node was silent, but the ordered adds " + adds + " return " + totals);
         }
     }
 

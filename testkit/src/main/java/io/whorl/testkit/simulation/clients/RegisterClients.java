@@ -265,12 +265,13 @@ public final class RegisterClients {
     }
 
     private boolean isLinearizable(TrackedRegister register) {
-        if (register.history.check() != RegisterHistory.Linearizability.NOT_LINEARIZABLE) {
+        RegisterHistory.Linearizability verdict = register.history.check();
+        if (verdict == RegisterHistory.Linearizability.LINEARIZABLE) {
             return true;
         }
         violations.add(
                 Checker.NOT_LINEARIZABLE,
-                "this register history is not linearizable:\n"
+                "the check of this register history ends with " + verdict + ":\n"
                         + register.history.operations().stream()
                                 .map(Object::toString)
                                 .collect(Collectors.joining("\n")));

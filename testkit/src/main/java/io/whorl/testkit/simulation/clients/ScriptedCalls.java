@@ -1,5 +1,6 @@
 package io.whorl.testkit.simulation.clients;
 
+import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.ring.BucketDefinition;
@@ -117,6 +118,14 @@ final class ScriptedCalls {
                         .stableSlots(acknowledged, firstWrite(acknowledged).epoch)
                         .filter(slots -> slots.count() % 2 == 1)
                         .isPresent();
+    }
+
+    /** Returns true if guarantee O2 has applied to the key since an acknowledged write began. */
+    boolean isOrderedSince(ClientRequest write) {
+        BucketOptions options = bucket.options();
+        return options.readQuorum() + options.writeQuorum() > options.replicas()
+                && isGuaranteed(write, write)
+                && !calls.history().hostRegistry().mayHaveHadSilenceSince(write.startedAt);
     }
 
     boolean mayHaveExpired(ClientRequest write) {

@@ -16,6 +16,9 @@ import java.util.TreeMap;
  * All hosts of a simulation: those that run a member of the cluster, those that wait to join, and those that are gone.
  */
 public final class HostRegistry {
+    /** The time in which a suspicion is refuted, and a coordinator that has passed over a node asks that node again. */
+    private static final long RECOVERY_NANOS = 10 * Kernel.SECOND;
+
     private final List<SimulatedHost> hosts = new ArrayList<>();
     private final Map<NodeId, SimulatedHost> byId = new TreeMap<>();
 
@@ -43,6 +46,14 @@ public final class HostRegistry {
     /** Returns true if no host in service is permanently lost. */
     public boolean hasNoLostHosts() {
         return hosts.stream().noneMatch(host -> host.isInService() && host.isDead());
+    }
+
+    /**
+     * Returns true if a crash, a silent node or a network partition may have affected requests from the given time on. That
+     * holds for all keys alike, because any node can spread a suspicion of a key's replica nodes.
+     */
+    public boolean mayHaveHadSilenceSince(long instant) {
+        return inService().stream().anyMatch(host -> host.mayHaveBeenSilentSince(instant - RECOVERY_NANOS));
     }
 
     /** Returns true if no replica node of the key is permanently lost. */

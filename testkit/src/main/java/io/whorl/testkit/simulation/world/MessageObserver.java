@@ -16,4 +16,28 @@ public interface MessageObserver {
     /** Called just before the receiver is handed a message. */
     void onDeliver(
             SimulatedHost from, long incarnation, SimulatedHost to, long toIncarnation, Message message, boolean mark);
+
+    /** Returns an observer that calls this one and then the other. Only this observer's marks travel with the messages. */
+    default MessageObserver andThen(MessageObserver other) {
+        return new MessageObserver() {
+            @Override
+            public boolean onSend(SimulatedHost from, long incarnation, long toIncarnation, Message message) {
+                boolean mark = MessageObserver.this.onSend(from, incarnation, toIncarnation, message);
+                other.onSend(from, incarnation, toIncarnation, message);
+                return mark;
+            }
+
+            @Override
+            public void onDeliver(
+                    SimulatedHost from,
+                    long incarnation,
+                    SimulatedHost to,
+                    long toIncarnation,
+                    Message message,
+                    boolean mark) {
+                MessageObserver.this.onDeliver(from, incarnation, to, toIncarnation, message, mark);
+                other.onDeliver(from, incarnation, to, toIncarnation, message, false);
+            }
+        };
+    }
 }

@@ -1,5 +1,6 @@
 package io.whorl.testkit.simulation.world;
 
+import io.whorl.api.DataLoss;
 import io.whorl.api.NodeEvent;
 import io.whorl.core.config.Config;
 import io.whorl.core.node.Node;
@@ -16,8 +17,6 @@ import io.whorl.testkit.simulation.world.SimulatedDisk.SimulatedDiskImage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** A simulated machine with an address, a clock and a disk. It runs one node, in a new process after each restart. */
@@ -36,7 +35,7 @@ public final class SimulatedHost {
     private final Kernel kernel;
     private final SimulatedNetwork network;
     private final HostObserver observer;
-    private final Set<String> bucketsWithDataLoss = new TreeSet<>();
+    private final List<DataLoss> reportedLosses = new ArrayList<>();
     private final ViolationLog violations;
     private final int index;
     private final Address address;
@@ -104,9 +103,9 @@ public final class SimulatedHost {
         return disk;
     }
 
-    /** Returns the buckets for which a node on this host has reported data loss. */
-    public Set<String> bucketsWithDataLoss() {
-        return bucketsWithDataLoss;
+    /** Returns the losses of data that a node on this host has reported. */
+    public List<DataLoss> reportedLosses() {
+        return reportedLosses;
     }
 
     public HostClock clock() {
@@ -145,6 +144,14 @@ public final class SimulatedHost {
                 || node.state().stream()
                         .flatMap(state -> state.members().stream())
                         .anyMatch(member -> !node.isReachable(member.id()));
+    }
+
+    /** Returns true if the node may have been down, paused or out of touch with a member at or after the given time. */
+    boolean mayHaveBeenSilentSince(long instant) {
+        return !isReady()
+                || network.interruptedUntil() >= instant
+                || pausedBetween(instant, kernel.now()) > 0
+                || hadUnreachablePeerSince(instant);
     }
 
     /** Returns true if a process is running. */
@@ -407,7 +414,7 @@ public final class SimulatedHost {
                 onReachabilityChanged();
             }
             if (event instanceof NodeEvent.DataLost dataLost) {
-                bucketsWithDataLoss.add(dataLost.loss().bucket());
+                reportedLosses.add(dataLost.loss());
             }
         }
 

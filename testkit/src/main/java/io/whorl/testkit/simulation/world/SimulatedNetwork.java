@@ -47,6 +47,7 @@ public final class SimulatedNetwork {
     private long repairMessages;
     private long messages;
     private long lastArrival;
+    private long interruptedUntil;
     private MessageObserver observer;
     private ToLongBiFunction<SimulatedHost, Message> holdNanos = (from, message) -> 0;
 
@@ -102,6 +103,22 @@ public final class SimulatedNetwork {
         return lastArrival;
     }
 
+    /** Returns the latest time at which a message between nodes was lost or held up, or their connections changed. */
+    long interruptedUntil() {
+        return interruptedUntil;
+    }
+
+    private void onInterruption(SimulatedTransport from, SimulatedTransport to, long until) {
+        if (!from.isClient() && !to.isClient()) {
+            interruptedUntil = Math.max(interruptedUntil, until);
+        }
+    }
+
+    private void onMessageLost(FaultClass fault, SimulatedTransport from, SimulatedTransport to) {
+        countFault(fault);
+        onInterruption(from, to, kernel.now());
+    }
+
     long latency() {
         return random.between(MIN_LATENCY_NANOS, maxLatency);
     }
@@ -127,6 +144,7 @@ public final class SimulatedNetwork {
         for (SimulatedTransport peer : new ArrayList<>(listening.values())) {
             SimulatedConnection connection = peer.connectionTo(transport);
             if (connection != null) {
+                onInterruption(transport, peer, kernel.now());
                 boolean notified = notifyPeers && !link(transport, peer).isCut();
                 long delay = notified
                         ? random.between(1, SHORT_DELAY_NANOS)
@@ -150,6 +168,7 @@ public final class SimulatedNetwork {
                 || !peer.accepts(from, Optional.empty())) {
             return false;
         }
+        onInterruption(from, peer, kernel.now());
         boolean fromFirst = random.chance(0.5);
         (fromFirst ? from : peer).establish(fromFirst ? peer : from);
         (fromFirst ? peer : from).establish(fromFirst ? from : peer);
@@ -163,7 +182,7 @@ public final class SimulatedNetwork {
         SimulatedHost to = connection.peer().process().host();
         NetworkLink link = links[from.process().host().index()][to.index()];
         if (link.bytesInFlight() > conditions.maxBytesInFlight) {
-            countFault(FaultClass.CLOG);
+            onMessageLost(FaultClass.CLOG, from, connection.peer());
             return false;
         }
         byte[] bytes = MessageCodec.encode(envelope);
@@ -180,15 +199,15 @@ public final class SimulatedNetwork {
             repairMessages++;
         }
         if (link.isCut()) {
-            countFault(FaultClass.SPLIT);
+            onMessageLost(FaultClass.SPLIT, from, connection.peer());
             return true;
         }
         if (link.isHalfOpen(kernel.now())) {
-            countFault(FaultClass.HALF_OPEN);
+            onMessageLost(FaultClass.HALF_OPEN, from, connection.peer());
             return true;
         }
         if (random.chance(conditions.loss) || conditions.lostMessages.test(to, envelope.message())) {
-            countFault(FaultClass.LOSS);
+            onMessageLost(FaultClass.LOSS, from, connection.peer());
             return true;
         }
         // Values must take their time, but the wording of a diagnostic text must not change a run.
@@ -214,7 +233,11 @@ public final class SimulatedNetwork {
         InFlightPacket packet = new InFlightPacket(link, link.dropCount(), from, connection.peer(), bytes, mark);
         link.addBytesInFlight(traced.length);
         long spacingNanos = from.isClient() ? conditions.clientCallNanos : 0;
-        schedule(link.arrivalTime(kernel.now(), kernel.now() + latency, overtakes, spacingNanos), () -> {
+        long arrival = link.arrivalTime(kernel.now(), kernel.now() + latency, overtakes, spacingNanos);
+        if (arrival - kernel.now() > maxLatency + link.distance() + SHORT_DELAY_NANOS) {
+            onInterruption(from, connection.peer(), arrival);
+        }
+        schedule(arrival, () -> {
             link.addBytesInFlight(-traced.length);
             deliver(packet);
         });
@@ -273,7 +296,9 @@ public final class SimulatedNetwork {
         }
         receiver.process().whenAwake(() -> {
             boolean linkIntact = !packet.link.isCut() && packet.link.dropCount() == packet.dropCount;
-            if (linkIntact && packet.reaches(receiver)) {
+            if (!linkIntact) {
+                onInterruption(packet.from, receiver, kernel.now());
+            } else if (packet.reaches(receiver)) {
                 Envelope envelope = MessageCodec.decode(packet.bytes).orElseThrow();
                 if (FirstRelease.drops(packet.to(), envelope.message())) {
                     return;
@@ -308,7 +333,7 @@ public final class SimulatedNetwork {
         SimulatedConnection senderEnd = sender.connectionTo(receiver);
         SimulatedConnection receiverEnd = receiver.connectionTo(sender);
         if (senderEnd != null && receiverEnd != null) {
-            countFault(FaultClass.EXECUTED_BUT_FAILED);
+            onMessageLost(FaultClass.EXECUTED_BUT_FAILED, sender, receiver);
             link(receiver, sender).dropInFlight();
             sender.process().after(0, () -> sender.drop(senderEnd));
             receiver.process().after(random.between(0, Kernel.SECOND), () -> receiver.drop(receiverEnd));

@@ -9,7 +9,7 @@ public final class SimulatedProcess {
     private final SimulatedHost host;
     private final long startedAt;
     private boolean alive = true;
-    private boolean hadFullDisk;
+    private long lastFullDiskAt = -1;
     private boolean hadError;
     private boolean hadReadOrBatchError;
 
@@ -53,12 +53,17 @@ public final class SimulatedProcess {
 
     /** Records that the disk was too full for a batch. */
     void onFullDisk() {
-        hadFullDisk = true;
+        lastFullDiskAt = kernel.now();
         kernel.probes().hit(Probe.FULL_DISK_REFUSED);
     }
 
     public boolean hadFullDisk() {
-        return hadFullDisk;
+        return hadFullDiskSince(startedAt);
+    }
+
+    /** Returns true if the disk has refused a batch at the given time or later. */
+    public boolean hadFullDiskSince(long instant) {
+        return lastFullDiskAt >= instant;
     }
 
     /**

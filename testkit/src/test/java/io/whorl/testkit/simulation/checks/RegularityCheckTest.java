@@ -104,6 +104,18 @@ class RegularityCheckTest {
     }
 
     @Test
+    void a_sloppy_read_that_needed_no_fallback_node_is_checked() {
+        check.onAcknowledged(fixture.key, fixture.put());
+        ClientRequest read = fixture.read(new CoordinatorOptions(0, Optional.of(Quorums.SLOPPY), 1));
+        check.onReadStarted(fixture.key, read);
+        read.neededNoFallback = true;
+
+        check.onReadCompleted(fixture.key, read, DotSet.empty());
+
+        assertThat(violations.toList()).extracting(Violation::checker).containsExactly(Checker.STALE_READ);
+    }
+
+    @Test
     void a_lost_copy_excuses_nothing_once_it_is_restored() {
         WriteEvent a = fixture.put();
         a.markHeld(1, 1);

@@ -23,8 +23,6 @@ import java.util.stream.IntStream;
 /**
  * Callers write, delete, read and scan the keys of a {@link Bucket}, one at a time and in bulk. Each caller writes keys
  * with a prefix of its own, each key once, and reads the keys of all callers. A key's value is the key itself.
- *
- * <p>Keys are deleted only from a strict bucket, because a value that a fallback node holds may survive a delete.
  */
 public final class BucketScenario extends HandleScenario {
     private static final String BUCKET = "keys";
@@ -38,6 +36,10 @@ public final class BucketScenario extends HandleScenario {
         whorl.createBucket(BUCKET, options.build());
         for (int owner = 0; owner < CALLERS; owner++) {
             ledgers.add(new WriteLedger(world(), "the keys with the prefix " + prefix(owner)));
+            int writer = owner;
+            writeSettledItems(
+                    ledgers.get(owner),
+                    items -> keys(writer, items).forEach(key -> bucket(whorl).put(key, key)));
         }
     }
 
@@ -116,7 +118,7 @@ public final class BucketScenario extends HandleScenario {
                 putOne();
             } else if (choice < 45) {
                 putAll();
-            } else if (choice < 70 && isStrict() && !own.present().isEmpty()) {
+            } else if (choice < 70 && !deletable(own).isEmpty()) {
                 delete();
             } else if (choice < 95) {
                 get(owner);
@@ -151,7 +153,7 @@ public final class BucketScenario extends HandleScenario {
 
         /** Deletes the oldest keys. */
         private void delete() {
-            BitSet items = WriteLedger.items(own.present().stream().limit(1 + random.below(MAX_BULK_KEYS)));
+            BitSet items = WriteLedger.items(deletable(own).stream().limit(1 + random.below(MAX_BULK_KEYS)));
             List<String> keys = keys(self, items);
             String key = keys.get(0);
             if (keys.size() > 1) {

@@ -57,7 +57,7 @@ public final class BucketUpdateScenario extends HandleScenario {
     private void step(Bucket<Long, BitSet> bucket, CallMixer calls, long key, int choice) {
         AsyncBucket<Long, BitSet> async = bucket.async();
         WriteLedger ledger = ledgers.get((int) key);
-        AddingFunction add = new AddingFunction(ledger);
+        AddingFunction add = new AddingFunction(key, ledger);
         if (choice < 45) {
             add.applyIn(() -> calls.call(() -> bucket.update(key, add), () -> async.update(key, add)));
         } else if (choice < 70) {
@@ -93,13 +93,15 @@ public final class BucketUpdateScenario extends HandleScenario {
     }
 
     /** The function of one update. Only the result of its last invocation may be written. */
-    private static final class AddingFunction implements Function<Optional<BitSet>, BitSet> {
+    private final class AddingFunction implements Function<Optional<BitSet>, BitSet> {
+        private final long key;
         private final WriteLedger ledger;
 
         /** The item of the last invocation; empty before the first. */
         private BitSet added = new BitSet();
 
-        AddingFunction(WriteLedger ledger) {
+        AddingFunction(long key, WriteLedger ledger) {
+            this.key = key;
             this.ledger = ledger;
         }
 
@@ -115,8 +117,11 @@ public final class BucketUpdateScenario extends HandleScenario {
 
         /** Runs the call that invokes this function. */
         void applyIn(Supplier<BitSet> call) {
+            long startedAt = world().now();
             try {
-                ledger.observe(call.get());
+                BitSet result = call.get();
+                ledger.observe(result);
+                order().onAcknowledged(key, startedAt, added, result);
             } catch (WhorlException e) {
                 if (e.outcome() == Outcome.NOT_APPLIED) {
                     record(false);

@@ -71,10 +71,12 @@ public final class CounterScenario extends HandleScenario {
             return;
         }
         ledger.write(item, () -> {
+            long startedAt = world().now();
             long total = calls.call(
                     () -> counters.addAndGet(key, amount),
                     () -> counters.async().addAndGet(key, amount));
             ledger.observe(addsIn(key, total));
+            order().onAcknowledged(key, startedAt, item, addsIn(key, total));
             if ((total & amount) == 0) {
                 world().fail(
                                 Checker.MISCOUNTED,

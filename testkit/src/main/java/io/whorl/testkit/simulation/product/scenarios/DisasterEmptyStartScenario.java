@@ -5,6 +5,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Quorums;
 import io.whorl.api.Scan;
 import io.whorl.api.WhorlException;
+import io.whorl.core.ring.Member;
 import io.whorl.internal.node.EmbeddedNode;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.FaultClass;
@@ -169,6 +170,7 @@ public final class DisasterEmptyStartScenario implements Scenario {
             wasRejected = false;
             for (SimulatedHost host : cluster.hosts()) {
                 if (!host.isRunning()) {
+                    requireReplaced(host);
                     wasRejected = true;
                     host.wipe(host.options());
                     host.startIfDown();
@@ -176,6 +178,19 @@ public final class DisasterEmptyStartScenario implements Scenario {
             }
         } while (wasRejected);
         cluster.hosts().forEach(host -> host.permitRejection(false));
+    }
+
+    private void requireReplaced(SimulatedHost rejected) {
+        boolean isMember = rejected.id() != null
+                && cluster.registry()
+                        .newestState()
+                        .filter(state -> !state.buckets().isEmpty())
+                        .flatMap(state -> state.member(rejected.id()))
+                        .filter(member -> member.status() == Member.MembershipStatus.ACTIVE)
+                        .isPresent();
+        if (isMember) {
+            world.fail(Checker.NODE_STOPPED, rejected + " was rejected, although no node has replaced its member");
+        }
     }
 
     private void checkKeys() throws InterruptedException {

@@ -10,6 +10,8 @@ import io.whorl.testkit.simulation.product.Scenario;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
 import java.time.Duration;
+import java.util.BitSet;
+import java.util.function.Consumer;
 
 /**
  * The script of the scenarios in which callers on nodes and clients use one bucket through its handle. The seed decides
@@ -17,10 +19,15 @@ import java.time.Duration;
  */
 abstract class HandleScenario implements Scenario {
     static final int CALLERS = 4;
+
+    /** How many items of each caller a sloppy bucket has on all replicas before the faults begin. */
+    private static final int SETTLED_ITEMS = 24;
+
     private static final Duration MEAN_PAUSE = Duration.ofMillis(300);
 
     private World world;
     private boolean isStrict;
+    private OrderBetweenFaults order;
 
     /** Creates the bucket with these options and those of its kind, and the ledgers. */
     abstract void setUp(BucketOperations whorl, BucketOptions.Builder options);
@@ -42,11 +49,29 @@ abstract class HandleScenario implements Scenario {
         return isStrict;
     }
 
+    final OrderBetweenFaults order() {
+        return order;
+    }
+
+    /** Writes the first items of a ledger during {@link #setUp}, so that a sloppy run has some to delete. */
+    final void writeSettledItems(WriteLedger ledger, Consumer<BitSet> write) {
+        if (!isStrict) {
+            BitSet items = ledger.newItems(SETTLED_ITEMS);
+            ledger.write(items, () -> write.accept(items));
+        }
+    }
+
+    /** Returns the items that a delete must remove. An item that a fallback node has helped to store may survive one. */
+    final BitSet deletable(WriteLedger ledger) {
+        return isStrict ? ledger.present() : ledger.present().get(0, SETTLED_ITEMS);
+    }
+
     @Override
     public final void run(World newWorld) throws InterruptedException {
         world = newWorld;
         isStrict = world.random("quorums").chance(0.5);
         SimulatedCluster cluster = world.startCluster();
+        order = new OrderBetweenFaults(world, cluster.registry());
         setUp(
                 cluster.anyNode(),
                 BucketOptions.builder()

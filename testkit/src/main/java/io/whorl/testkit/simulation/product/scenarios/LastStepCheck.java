@@ -122,14 +122,22 @@ final class LastStepCheck {
                 && (message instanceof ClusterMessage.StateUpdate || message instanceof AgreementMessage);
         world.await("the move has ended", () -> !newestState().layout().moves().contains(move));
         world.sleep(Duration.ofNanos(4 * Regions.ROUND_TRIP_NANOS));
+        boolean isWritten = false;
         try {
             handles.get(incoming.index()).put(key, "after the move");
+            isWritten = true;
             Optional<String> read = handles.get(outgoing.index()).get(key);
             if (!read.equals(Optional.of("after the move"))) {
                 world.fail(Checker.STALE_READ, "after a move, a local read on its old owner returns " + read);
             }
         } catch (WhorlException e) {
-            // The old owner cannot learn of the new slots.
+            // The old owner cannot learn of the new slots, so only the calls that need that node may fail.
+            ClusterState state = newestState();
+            if (!isWritten
+                    && !state.slots(state.bucket(bucket).orElseThrow(), move.partition())
+                            .isWriter(outgoing.id())) {
+                world.fail(Checker.UNAVAILABLE, "after a move, a local put on its new owner fails: " + e);
+            }
             world.count(false);
         }
     }

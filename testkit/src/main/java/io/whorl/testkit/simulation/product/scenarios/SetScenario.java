@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * Callers add to {@link Sets}, remove from them, clear them and list them. Each caller changes a set of its own, adds each
  * element once, and reads the sets of all callers.
  *
- * <p>Elements are removed only from a strict bucket, because an element that a fallback node holds may survive a removal.
+ * <p>Sets are cleared only in a strict bucket, because an element that a fallback node holds may survive a removal.
  */
 public final class SetScenario extends HandleScenario {
     private static final String BUCKET = "sets";
@@ -33,6 +33,12 @@ public final class SetScenario extends HandleScenario {
         whorl.createBucket(BUCKET, options.partitionKeys().build());
         for (int owner = 0; owner < CALLERS; owner++) {
             ledgers.add(new WriteLedger(world(), "set " + owner));
+            long key = owner;
+            writeSettledItems(
+                    ledgers.get(owner),
+                    items -> items.stream()
+                            .asLongStream()
+                            .forEach(element -> sets(whorl).add(key, element)));
         }
     }
 
@@ -87,14 +93,14 @@ public final class SetScenario extends HandleScenario {
         public void run() {
             int choice = random.below(100);
             int owner = random.below(CALLERS);
-            boolean mayRemove = isStrict() && !own.present().isEmpty();
+            boolean mayRemove = !deletable(own).isEmpty();
             if (choice < 30 || ledgers.get(owner).size() == 0) {
                 add();
             } else if (choice < 50) {
                 addAll();
             } else if (choice < 65 && mayRemove) {
-                remove(own.present().nextSetBit(0));
-            } else if (choice < 72 && mayRemove) {
+                remove(deletable(own).nextSetBit(0));
+            } else if (choice < 72 && mayRemove && isStrict()) {
                 own.delete(own.all(), () -> calls.run(() -> sets.clear(self), () -> async.clear(self)));
             } else if (choice < 90) {
                 contains(owner, random.below(ledgers.get(owner).size()));
