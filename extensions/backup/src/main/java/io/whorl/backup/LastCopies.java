@@ -114,7 +114,7 @@ final class LastCopies {
                 .filter(other -> other.continues(backup, bucket))
                 .toList();
         if (newer.isEmpty()) {
-            return Optional.of("the newer backups lack the keys of its bucket '" + bucket.name()
+            return Optional.of("the newer backups lack all or most keys of its bucket '" + bucket.name()
                     + "', which was dropped, emptied or left out. " + howToRemove(backup));
         }
         Set<String> unrecovered = LossFile.read(newer.get(0).directory());

@@ -62,8 +62,8 @@ public final class Prune {
      * <p>The last intact backup of every other cluster is kept and logged until it is deleted by hand, because the
      * newer backups may be those of a cluster that was rebuilt empty. A backup that does not record its cluster counts
      * as another cluster's if it has more than twice as many keys as the newest backup. The same holds for the last
-     * backup of a bucket that is missing, empty or created again in the newer ones. If all of those may contain parts of
-     * transactions, the last one that does not is kept.
+     * backup of a bucket that is missing or created again in the newer ones, or has less than a tenth of its keys there.
+     * If all of those may contain parts of transactions, the last one that does not is kept.
      *
      * @param newest the number of backups to keep, at least 1
      * @return the directories of the backups that this call deleted, oldest first

@@ -10,6 +10,9 @@ import org.slf4j.LoggerFactory;
 record StoredBackup(Path directory, BackupManifest manifest, boolean finished, boolean link) {
     private static final Logger LOG = LoggerFactory.getLogger(Prune.class);
 
+    /** A bucket that has shrunk by more than this factor counts as emptied, because one in use does not stay empty. */
+    private static final int MAX_SHRINK_FACTOR = 10;
+
     /** Reads the whole backup, and logs a warning if it is damaged. */
     boolean isIntact() {
         try {
@@ -33,14 +36,14 @@ record StoredBackup(Path directory, BackupManifest manifest, boolean finished, b
     }
 
     /**
-     * Returns true if this backup has keys of the same bucket as an older one of its cluster. If one of them records no
-     * ids, a namesake counts as the same bucket, unless most keys have gone.
+     * Returns true if this backup has the same bucket as an older one of its cluster, and that bucket was not emptied.
+     * If one of them records no ids, a namesake counts as the same bucket, unless most keys have gone.
      */
     boolean continues(StoredBackup older, BackupManifest.SavedBucket bucket) {
         String id = manifest.bucketIds().get(bucket.name());
         String olderId = older.manifest.bucketIds().get(bucket.name());
         return manifest.buckets().stream()
-                .filter(own -> own.name().equals(bucket.name()) && own.keys() > 0)
+                .filter(own -> own.name().equals(bucket.name()) && MAX_SHRINK_FACTOR * own.keys() >= bucket.keys())
                 .anyMatch(own -> id == null || olderId == null ? bucket.keys() <= 2 * own.keys() : id.equals(olderId));
     }
 

@@ -311,6 +311,32 @@ class PruneTest {
     }
 
     @Test
+    void keeps_the_last_backup_from_before_a_bucket_in_use_was_cleared() {
+        IntStream.range(0, 40).forEach(i -> put("customer-" + i));
+        Path old = full("1");
+        Path last = full("2");
+        node.bucket("carts", Codec.utf8(), Codec.utf8()).clear();
+        put("bob");
+        Path cleared = full("3");
+        put("carol");
+        full("4");
+
+        assertThat(Prune.in(backups).keep(1)).containsExactly(old, cleared);
+        assertThat(Backup.verify(last).keys()).containsEntry("carts", 41L);
+    }
+
+    @Test
+    void a_bucket_that_shrinks_to_a_tenth_keeps_no_backup() {
+        IntStream.range(0, 9).forEach(i -> put("customer-" + i));
+        Path old = full("1");
+        IntStream.range(0, 9)
+                .forEach(i -> node.bucket("carts", Codec.utf8(), Codec.utf8()).delete("customer-" + i));
+        full("2");
+
+        assertThat(Prune.in(backups).keep(1)).containsExactly(old);
+    }
+
+    @Test
     void a_bucket_whose_id_is_not_recorded_counts_as_another_if_most_of_its_keys_have_gone() throws IOException {
         IntStream.range(0, 9)
                 .forEach(i -> node.bucket("orders", Codec.utf8(), Codec.utf8()).put("order-" + i, "paid"));
