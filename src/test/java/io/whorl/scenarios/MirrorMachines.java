@@ -103,6 +103,11 @@ final class MirrorMachines {
         return currentAsOf >= time;
     }
 
+    /** Returns true if one mirror can have taken over during a write of another, which then discards the position. */
+    boolean hadRivals() {
+        return machines.size() > 1;
+    }
+
     /** Returns the number of keys that the current mirrors have written. */
     long written() {
         return mirrors.values().stream()

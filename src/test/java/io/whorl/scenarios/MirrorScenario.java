@@ -12,6 +12,8 @@ import io.whorl.backup.Mirror;
 import io.whorl.backup.RunningMirror;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.state.ClusterState;
+import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.scenarios.LiveSpareCheck.LiveChange;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.FaultClass;
@@ -33,6 +35,8 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -57,6 +61,9 @@ public final class MirrorScenario implements Scenario {
     private static final Duration RECHECK_TIME = Duration.ofSeconds(20);
 
     private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(2);
+
+    /** A replica knows the writes of at least this many retirements. */
+    private static final int REMEMBERED_RETIREMENTS = 4;
 
     private static final int POWER_CUTS = 4;
     private static final Duration SLOW_SYNC_INTERVAL = Duration.ofMillis(500);
@@ -98,6 +105,10 @@ public final class MirrorScenario implements Scenario {
     private LiveSpareCheck liveSpare;
     private MirrorMachines mirrors;
     private List<SimulatedDiskImage> olderDisks;
+    private long firstEpoch;
+
+    /** When a disaster last made the mirrors discard their position. */
+    private long positionLostAt;
 
     @Override
     public void run(World newWorld) throws InterruptedException {
@@ -152,6 +163,7 @@ public final class MirrorScenario implements Scenario {
         shop = new MirroredShop((random.chance(0.3) ? options.keepChanges(Duration.ofHours(1)) : options).build());
         shop.open(source.anyNode());
         olderDisks = sourceDisks();
+        firstEpoch = sourceState().epoch();
         shop.placeOrders(source.anyNode(), 5);
         String bucketId = source.anyNode().bucketIds().get(ORDERS);
         confirmedOrders = new ConfirmedOrdersCheck(world, shop, bucketId);
@@ -224,6 +236,7 @@ public final class MirrorScenario implements Scenario {
             case DROPPED_IN_SPARE -> {
                 confirmedOrders.onGivingUp();
                 operate(spare, this::dropOrders);
+                positionLostAt = world.now();
             }
             case REPLICA_LOST -> loseReplica();
             case REPLICA_LOST_AND_ACCEPTED -> {
@@ -292,6 +305,7 @@ public final class MirrorScenario implements Scenario {
     private void acceptLoss() throws InterruptedException {
         confirmedOrders.onGivingUp();
         operate(source, client -> anyMember(client).acceptLoss(ORDERS, OptionalInt.empty()));
+        positionLostAt = world.now();
     }
 
     private NodeOperations anyMember(WhorlClient client) {
@@ -378,22 +392,15 @@ public final class MirrorScenario implements Scenario {
 
     /** Replaces the supervised mirror by one run with {@code overwrite()}. */
     private void overwrite() {
-        // A retirement that the mirror has not followed makes a missed delete look like a loss.
-        boolean hasRetiredActors = source.anyNode()
-                        .protocol()
-                        .state()
-                        .orElseThrow()
-                        .retirement()
-                        .retired()
-                        .latestNumber()
-                > 0;
-        if (!disaster.mayNeedOverwrite()
-                && !(hasRetiredActors && mirrors.problems().allMatch(problem -> problem.contains("cannot verify")))) {
-            fail(Checker.UNAVAILABLE, "the mirror stays blocked");
-        }
+
         if (disaster != Disaster.FAILED_OVER
                 && mirrors.problems().anyMatch(problem -> problem.contains("no mirror has made"))) {
             fail(Checker.FALSE_OUTCOME, "the mirror takes a mirror's write for an application's");
+        }
+        if (!disaster.mayNeedOverwrite()
+                && !(mayBeUnverifiable()
+                        && mirrors.problems().allMatch(problem -> problem.contains("cannot verify")))) {
+            fail(Checker.UNAVAILABLE, "the mirror stays blocked");
         }
         mirrors.killAll();
         // A mirror never overwrites from an empty bucket.
@@ -407,6 +414,29 @@ public final class MirrorScenario implements Scenario {
                         .to(spareClient)) {
             once.awaitCurrent(CATCH_UP_LIMIT);
         }
+    }
+
+    /**
+     * Returns true if a missed delete can look like a loss. That takes a retirement of actors, and either a mirror without a
+     * position, or a replica that is newer than the retirement or has forgotten it.
+     */
+    private boolean mayBeUnverifiable() {
+        ClusterState state = sourceState();
+        boolean hasMoved = IntStream.range(0, state.ring().partitions())
+                .anyMatch(partition -> state.layout().slotChangeEpoch(partition) > firstEpoch);
+        RetiredIncarnations retired = state.retirement().retired();
+        long retirements = LongStream.rangeClosed(1, retired.latestNumber())
+                .filter(retired::hasRetirement)
+                .count();
+        return retirements > 0
+                && (retirements > REMEMBERED_RETIREMENTS
+                        || !mirrors.isCurrentAsOf(positionLostAt)
+                        || mirrors.hadRivals()
+                        || hasMoved);
+    }
+
+    private ClusterState sourceState() {
+        return source.registry().newestState().orElseThrow();
     }
 
     /** The mirror checks its failed writes some seconds after the outage, so the spare gets time to become equal. */

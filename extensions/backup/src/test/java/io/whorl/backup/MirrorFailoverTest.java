@@ -245,6 +245,25 @@ class MirrorFailoverTest {
     }
 
     @Test
+    void the_mirror_continues_once_an_add_is_moved_from_the_spare_to_the_source() {
+        withClusters(() -> {
+            visits(source).add("a", 5);
+            runOnce(Mirror.of(source));
+            visits(source).add("a", 1);
+            visits(spare).add("a", 10);
+            assertThatExceptionOfType(BackupException.class)
+                    .isThrownBy(() -> runOnce(Mirror.of(source)))
+                    .withMessageContainingAll("no mirror has made", "subtract them in the spare");
+
+            visits(source).add("a", 10);
+            visits(spare).add("a", -10);
+            runOnce(Mirror.of(source));
+
+            assertThat(visits(spare).get("a")).isEqualTo(16);
+        });
+    }
+
+    @Test
     void an_unused_spare_without_a_ledger_receives_the_changes_since_its_position() {
         withClusters(() -> {
             mirrorOrders(false);

@@ -374,6 +374,75 @@ class MirrorOutageTest {
         });
     }
 
+    /** Restarts the source's nodes one by one, and waits until their actors are retired and their dot logs pruned. */
+    private void deploySource() throws InterruptedException {
+        long retirement = latestRetirement();
+        for (SimulatedHost host : source.hosts()) {
+            orders(source.node(host.index())).put("order-0", "paid on " + host);
+            source.stop(host.index());
+            source.startAll();
+            source.awaitReady();
+        }
+        world.await("the actors are retired", () -> latestRetirement() > retirement);
+        world.sleep(Duration.ofMinutes(1));
+    }
+
+    private long latestRetirement() {
+        return source.registry()
+                .newestState()
+                .orElseThrow()
+                .retirement()
+                .retired()
+                .latestNumber();
+    }
+
+    @Test
+    void deployments_of_the_source_do_not_block_a_mirror_that_has_missed_deletes() {
+        retirementThreshold = 1;
+        withClusters(3, () -> {
+            runOnce(mirror());
+            for (int deployment = 1; deployment <= 2; deployment++) {
+                orders(sourceClient).delete("order-" + deployment);
+                deploySource();
+            }
+
+            runOnce(mirror());
+
+            assertThat(keys(spareClient)).isEqualTo(keys(sourceClient)).doesNotContain("order-1", "order-2");
+        });
+    }
+
+    @Test
+    void a_loss_that_is_resolved_does_not_make_a_later_missed_delete_look_like_one() {
+        retirementThreshold = 1;
+        withClusters(3, () -> {
+            Machine machine = startCurrentElsewhere();
+            List<SimulatedDiskImage> older = sourceDisks();
+            orders(sourceClient).delete("order-1");
+            awaitInSpare("order-1", false);
+            rollBackSource(older);
+            awaitInSpare("order-1", true);
+            orders(sourceClient).put("late", "paid");
+            awaitInSpare("late", true);
+            world.sleep(Duration.ofSeconds(30));
+
+            source.network().cut(List.of(machine.host()), source.hosts());
+            source.network().cut(source.hosts(), List.of(machine.host()));
+            orders(sourceClient).delete("late");
+            deploySource();
+            world.sleep(Duration.ofMinutes(3));
+            source.network().heal();
+
+            awaitInSpare("late", false);
+        });
+    }
+
+    private void awaitInSpare(String key, boolean isPresent) throws InterruptedException {
+        world.await(
+                "the spare " + (isPresent ? "has " : "lacks ") + key,
+                () -> orders(spareClient).get(key).isPresent() == isPresent);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"source", "spare"})
     void a_new_cluster_at_the_address_of_one_side_blocks_the_mirror_and_neither_cluster_is_changed(String side) {

@@ -24,14 +24,14 @@ public final class FeedHealth {
     private final Set<Integer> behind = ConcurrentHashMap.newKeySet();
 
     private final AtomicLong losses = new AtomicLong();
-    private volatile boolean hasRolledBack;
+    private final AtomicLong rollbacks = new AtomicLong();
 
     FeedHealth() {}
 
     void onResult(int partition, FollowResult result) {
         switch (result.status()) {
             case BEHIND, PARTIAL -> behind.add(partition);
-            case RETIRED -> hasRolledBack = true;
+            case RETIRED -> rollbacks.incrementAndGet();
             case SERVED, PRUNED -> behind.remove(partition);
         }
         failed.remove(partition);
@@ -53,7 +53,7 @@ public final class FeedHealth {
     /** Must be called before the listener learns the position, so that no token is ahead of {@link #losses}. */
     void onPosition(int partition, FollowPosition position) {
         if (!position.known() && behind.contains(partition)) {
-            hasRolledBack = true;
+            rollbacks.incrementAndGet();
             losses.incrementAndGet();
             behind.remove(partition);
         }
@@ -74,10 +74,10 @@ public final class FeedHealth {
     }
 
     /**
-     * Returns true if a partition has rolled back, for a loss or for a retirement of actors. Until then, the replicas
+     * Returns how often a partition has rolled back, for a loss or for a retirement of actors. While this is 0, the replicas
      * have had every write that the feed has delivered, or that its token covers.
      */
-    public boolean hasRolledBack() {
-        return hasRolledBack;
+    public long rollbacks() {
+        return rollbacks.get();
     }
 }

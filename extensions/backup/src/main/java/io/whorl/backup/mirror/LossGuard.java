@@ -45,6 +45,7 @@ final class LossGuard {
 
     private boolean hasLostWrites;
     private long notedLosses;
+    private long notedRollbacks;
     private boolean seesReports = true;
 
     LossGuard(BucketOperations source, String bucket, DueComparison atStart, PlantedBugs bugs) {
@@ -104,9 +105,16 @@ final class LossGuard {
         return isNew;
     }
 
-    /** Called when the stream has missed changes. If it has rolled back, it has given up its position. */
-    void onMissed(FeedHealth stream) {
-        isUnverified |= stream.hasRolledBack();
+    /**
+     * Returns true if the stream has given up a position since the previous call. All keys must then be compared, because the
+     * event that names the affected keys may not have arrived yet.
+     */
+    boolean noteRollbacks(FeedHealth stream) {
+        long rollbacks = stream.rollbacks();
+        boolean isNew = rollbacks != notedRollbacks;
+        notedRollbacks = rollbacks;
+        isUnverified |= isNew;
+        return isNew;
     }
 
     /**
@@ -138,7 +146,7 @@ final class LossGuard {
 
     /** Returns true if the stream may be about to find lost writes, or has found some that are not noted yet. */
     boolean isUndecided(FeedHealth stream) {
-        return stream.outage().isPresent() || stream.losses() != notedLosses;
+        return stream.outage().isPresent() || stream.losses() != notedLosses || stream.rollbacks() != notedRollbacks;
     }
 
     /** Returns why absent keys must stay, although {@link #reportedLoss} has just found nothing. */
@@ -146,7 +154,7 @@ final class LossGuard {
         if (bugs.has(PlantedBug.MIRROR_IGNORES_LOST_WRITES)) {
             return Optional.empty();
         }
-        if (!seesReports && (hasLostWrites || beganUnverified || stream.hasRolledBack())) {
+        if (!seesReports && (hasLostWrites || beganUnverified || stream.rollbacks() > 0)) {
             return keeping(
                     "The mirror cannot see whether the source has deleted or lost them, because it cannot read the"
                             + " members' status. Grant it the right watch in the source");

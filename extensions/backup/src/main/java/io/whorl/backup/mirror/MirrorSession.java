@@ -538,8 +538,11 @@ public final class MirrorSession implements AutoCloseable {
             return;
         }
         batch.missed().forEach(comparison::addMissed);
-        if (hasLostWrites || !batch.missed().isEmpty()) {
-            losses.onMissed(health());
+        boolean hasRolledBack = losses.noteRollbacks(health());
+        if (hasRolledBack) {
+            comparison.addMissed(key -> true);
+        }
+        if (hasLostWrites || hasRolledBack || !batch.missed().isEmpty()) {
             retryCheck(this::requireNoReportedLoss);
         }
     }

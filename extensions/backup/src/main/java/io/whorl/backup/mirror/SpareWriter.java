@@ -229,11 +229,13 @@ final class SpareWriter {
     }
 
     private MirrorRejectedException blockedAt(ByteBuffer key) {
-        return new MirrorRejectedException(
-                "bucket '" + name + "' of the spare has changes that no mirror has made, such as to key "
-                        + new BackupEntry(key.array(), 0, List.of()).keyForMessage()
-                        + ", and is left as it is. If the application has switched to "
-                        + MirrorGuard.TARGET + ", stop this mirror. To undo the changes, back them up, and then start"
-                        + " the mirror for this bucket with overwrite(), or --overwrite");
+        return new MirrorRejectedException("bucket '" + name
+                + "' of the spare has changes that no mirror has made, such as to key "
+                + new BackupEntry(key.array(), 0, List.of()).keyForMessage()
+                + ", and is left as it is. If the application has switched to "
+                + MirrorGuard.TARGET + ", stop this mirror. If they were meant for the source, repeat them there"
+                + (spare instanceof MirroredCounters ? ", and subtract them in the spare" : "")
+                + ". To undo the changes, back them up, and then start"
+                + " the mirror for this bucket with overwrite(), or --overwrite");
     }
 }
