@@ -523,8 +523,8 @@ public final class History implements HostObserver {
         WriteEvent event = new WriteEvent(key.events.size(), dot, request, seen, hosts().size());
         event.markHeld(host.index(), host.disk().applied() + 1);
         request.events.add(event);
-        replica.add(event, key);
         event.isRemovalOfBatch = !request.batch.isEmpty();
+        replica.add(event, key);
         event.isInBackground = request.updateReported && request.acknowledged;
         probes().hit(Probe.CONCURRENT_SIBLINGS_REMOVED);
         if (after.has(dot)) {
