@@ -10,21 +10,23 @@ import java.util.List;
 /**
  * Reads the terms of one field from JSON values, in one pass and without recursion. Immutable.
  *
- * <p>These rules define stored bytes, and must never change:
+ * <p>These rules define stored bytes, so existing indexes depend on them:
  *
  * <ul>
  *   <li>A value has terms only if all of it is strict JSON in UTF-8, after an optional byte order mark.
  *   <li>Of the members of an object that have the same name, the last one counts.
- *   <li>The step {@code *} selects the first 1,000 elements of an array, as the end of the pointer does. In an object, it
+ *   <li>The step {@code *} selects the elements of an array, as the end of the pointer does. In an object, it
  *       is a name like any other.
- *   <li>Only the first 1,000 terms of a value count.
+ *   <li>Only the first 25,000 terms of a value count, or 1,000 if its key has more than 256 bytes. Each entry repeats
+ *       the key, and all entries of a value are stored in one batch.
  *   <li>An escaped surrogate without its partner is kept as it is.
  * </ul>
  */
 public final class JsonFieldReader {
     static final int MAX_DEPTH = 1_000;
-    static final int MAX_ELEMENTS = 1_000;
-    static final int MAX_TERMS = 1_000;
+    private static final int MAX_TERMS = 25_000;
+    private static final int MAX_TERMS_OF_LONG_KEY = 1_000;
+    private static final int MAX_SHORT_KEY_BYTES = 256;
 
     private static final int NO_ELEMENT = -1;
     private static final int EVERY_ELEMENT = -2;
@@ -65,15 +67,21 @@ public final class JsonFieldReader {
         return isNumber ? Integer.parseInt(step) : NO_ELEMENT;
     }
 
-    /** Returns the {@linkplain TermCodec exact terms} of a value, in the order of the text. They may repeat. */
+    /** Returns the {@linkplain FieldTerms#terms terms} of a value with a short key. */
     public List<byte[]> terms(byte[] value) {
-        ValuePass pass = new ValuePass(value);
-        return pass.run() ? pass.terms : List.of();
+        return read(0, value).terms();
+    }
+
+    /** Reads a value whose key has the given length. */
+    public FieldTerms read(int keyBytes, byte[] value) {
+        ValuePass pass = new ValuePass(value, keyBytes > MAX_SHORT_KEY_BYTES ? MAX_TERMS_OF_LONG_KEY : MAX_TERMS);
+        return pass.run() ? new FieldTerms(pass.terms, pass.skipsContent) : FieldTerms.NONE;
     }
 
     /** One pass over one value. */
     private final class ValuePass {
         private final byte[] value;
+        private final int maxTerms;
         private final JsonScanner scanner;
         private final List<byte[]> terms = new ArrayList<>(1);
 
@@ -86,6 +94,7 @@ public final class JsonFieldReader {
          */
         private final int[] counts = new int[names.length + 1];
 
+        private boolean skipsContent;
         private int depth;
 
         /** How many of the open containers are on the path. They are the outermost ones. */
@@ -94,7 +103,8 @@ public final class JsonFieldReader {
         /** Whether the next value is on the path, is the field, or is one of the field's elements. */
         private boolean selected = true;
 
-        ValuePass(byte[] value) {
+        ValuePass(byte[] value, int maxTerms) {
+            this.maxTerms = maxTerms;
             this.value = value;
             this.scanner = new JsonScanner(value);
         }
@@ -153,7 +163,7 @@ public final class JsonFieldReader {
             if (!objects.get(step)) {
                 if (selected) {
                     int position = counts[step]++;
-                    selected = positions[step] == EVERY_ELEMENT ? position < MAX_ELEMENTS : position == positions[step];
+                    selected = positions[step] == EVERY_ELEMENT || position == positions[step];
                 }
                 return true;
             }
@@ -178,9 +188,13 @@ public final class JsonFieldReader {
                 case 'n' -> scanner.skip(NULL);
                 default -> scanner.skipNumber();
             };
-            byte[] term = valid && selected && depth >= names.length ? term(first, start) : null;
-            if (term != null && terms.size() < MAX_TERMS) {
-                terms.add(term);
+            if (valid && selected && depth >= names.length) {
+                byte[] term = terms.size() < maxTerms ? term(first, start) : null;
+                if (term != null) {
+                    terms.add(term);
+                } else {
+                    skipsContent |= first != 'n';
+                }
             }
             return valid;
         }

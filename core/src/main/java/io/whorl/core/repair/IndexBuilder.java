@@ -45,6 +45,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
     private final Runnable onQuarantine;
     private final Runnable countValueWithoutTerm;
     private final long maxFilterBytes;
+    private final SkippedContentWarning skippedContent = new SkippedContentWarning();
 
     /** The replicas that have an index to build or a filter to fill. */
     private final TreeMap<ReplicaId, Replica> pending = new TreeMap<>();
@@ -131,6 +132,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
             }
         }
         gauges.set(Gauge.INDEX_BUILDS, builds);
+        skippedContent.check(shard.state(), replicas.openReplicas());
         scheduleStep();
         return builds > 0;
     }

@@ -16,6 +16,7 @@ import io.whorl.core.version.RetiredIncarnations;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
@@ -196,6 +197,11 @@ public final class ReplicaMaintenance {
     /** Registers the task that runs whenever an index finds no term in a value. */
     public void onValueWithoutTerm(Runnable task) {
         store.fieldIndexes().onValueWithoutTerm(task);
+    }
+
+    /** Passes on the indexes that have left out content of their fields since the replica was opened. */
+    public void forEachIndexWithSkippedContent(Consumer<IndexDefinition> action) {
+        store.fieldIndexes().forEachWithSkippedContent(action);
     }
 
     /** Returns the number of indexes whose build is not finished. */

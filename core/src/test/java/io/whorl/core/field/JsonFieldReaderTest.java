@@ -248,18 +248,28 @@ class JsonFieldReaderTest {
     }
 
     @Test
-    void only_the_first_thousand_terms_of_all_elements_count() {
-        String json = IntStream.range(0, 600)
-                .mapToObj(i -> "{\"a\":[\"x\",\"" + i + "\"]}")
-                .collect(Collectors.joining(",", "[", "]"));
-        assertThat(texts("/*/a", json)).hasSize(1_000).endsWith("499");
+    void the_number_of_terms_is_limited_and_lower_for_a_long_key() {
+        JsonFieldReader reader = new JsonFieldReader(IndexField.number("/*"));
+        byte[] json = ("[" + "[1,2],".repeat(12_500) + "3]").getBytes(StandardCharsets.UTF_8);
+
+        assertThat(reader.read(256, json).terms()).hasSize(25_000);
+        assertThat(reader.read(256, json).skipsContent()).isTrue();
+        assertThat(reader.read(257, json).terms()).hasSize(1_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"[1772366400.000000000], true", "[1772366400000], true", "[null], false", "[], false"})
+    void reports_an_instant_that_is_a_number_but_not_an_absent_one(String json, boolean isSkipped) {
+        FieldTerms found = new JsonFieldReader(IndexField.instant("/0")).read(1, json.getBytes(StandardCharsets.UTF_8));
+
+        assertThat(found).isEqualTo(new FieldTerms(List.of(), isSkipped));
     }
 
     @Test
-    void only_the_first_thousand_elements_are_terms() {
+    void all_elements_of_a_long_array_are_terms() {
         String json =
                 IntStream.range(0, 1_001).mapToObj(i -> "\"" + i + "\"").collect(Collectors.joining(",", "[", "]"));
-        assertThat(texts("", json)).hasSize(1_000).endsWith("999");
+        assertThat(texts("", json)).hasSize(1_001).endsWith("1000");
         assertThat(texts("/1000", json)).containsExactly("1000");
     }
 

@@ -3,6 +3,8 @@ package io.whorl.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
 import io.whorl.cli.CommandRunner.Printed;
 import io.whorl.support.Waits;
 import java.io.IOException;
@@ -58,6 +60,15 @@ class IndexCommandTest {
             assertThat(whorl.run("index", "list", "towns", "--json").out())
                     .hasLineCount(2)
                     .contains("\"pointer\":\"/people\"", "\"percentBuilt\":100");
+
+            Bucket<String, String> towns = node.bucket("towns", Codec.utf8(), Codec.utf8());
+            towns.put("Wien", "{\"land\":[\"AT\",43],\"people\":\"1,982,097\"}");
+            Printed created = whorl.run("index", "create", "towns", "/people", "--type", "numeric-text");
+            assertThat(created.out()).contains("built, no term in 1 of 4 values");
+            assertThat(created.err()).contains("queries will miss some values", "must not have a comma");
+            assertThat(whorl.run("index", "list").out())
+                    .contains("no term in 1 of 4 values", "only some elements of 1");
+            assertThat(whorl.run("index", "list", "--json").out()).contains("\"withoutTerm\":1");
         }
     }
 }

@@ -2,6 +2,7 @@ package io.whorl.core.store.index;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.field.FieldTerms;
 import io.whorl.core.field.JsonFieldReader;
 import io.whorl.core.field.TermCodec;
 import io.whorl.core.message.CandidatePage;
@@ -35,17 +36,27 @@ import java.util.function.BooleanSupplier;
  *
  * <p>The index of a replica without records is built from the start. Its mark is stored only with the first value, so
  * that an empty replica still has nothing on disk.
+ *
+ * <p>A release below level 9 indexes only 1,000 elements of a value. A second mark says that no such release has written the
+ * index. To that release it looks like the mark of a dropped index, so a rollback erases it. Without it, the index serves
+ * queries while {@link #addMissingTerms} reads the records again.
  */
 final class FieldIndex {
     private static final byte[] EMPTY = new byte[0];
 
-    /** A record can have a thousand terms, so a step of the build is stored in batches of about this size on the heap. */
+    /** A record can have thousands of terms, so a step of the build is stored in batches of about this size on the heap. */
     private static final int MAX_BUILD_BATCH_BYTES = 256 << 10;
 
     private static final int ENTRY_OVERHEAD_BYTES = 100;
 
     /** The content of the mark of a finished build. No key is empty. */
     private static final byte[] FINISHED = EMPTY;
+
+    /** Set in the index number of the second mark. */
+    static final long ALL_TERMS_BIT = 1L << 62;
+
+    /** A shorter value cannot have more than 1,000 elements. */
+    private static final int MIN_LONG_VALUE_BYTES = 2_000;
 
     private final ReplicaId replica;
     private final long number;
@@ -57,6 +68,12 @@ final class FieldIndex {
     private byte[] mark;
 
     private boolean markStored;
+    private boolean mayLackTerms;
+
+    /** The last key that {@link #addMissingTerms} has read; null before the first. */
+    private byte[] completedUpTo;
+
+    private boolean hasSkippedContent;
 
     /** An index on due times is a queue, whose head collects tombstones. Null until the first query. */
     private EmptyRanges emptyRanges;
@@ -85,6 +102,8 @@ final class FieldIndex {
         filter = new TermFilter();
         byte[] stored = storage.get(Space.META, ReplicaKeys.buildMark(replica, number));
         markStored = stored != null;
+        mayLackTerms = markStored && storage.get(Space.META, allTermsMark()) == null;
+        completedUpTo = null;
         if (markStored) {
             mark = StoredValueCodec.openKey(stored);
         } else if (records.keys(null, null, 1).isEmpty()) {
@@ -99,6 +118,45 @@ final class FieldIndex {
 
     boolean isBuilt() {
         return mark != null && mark.length == 0;
+    }
+
+    boolean mayLackTerms() {
+        return mayLackTerms;
+    }
+
+    /** Returns true if a value has had {@linkplain FieldTerms#skipsContent skipped content} since the replica was opened. */
+    boolean hasSkippedContent() {
+        return hasSkippedContent;
+    }
+
+    /** Stores the entries of the next long values again. The index must be built, and no change may be staged. */
+    void addMissingTerms(StoredRecords records, int maxRecords, int maxBytes) {
+        RecordPage page = records.page(completedUpTo, maxRecords, maxBytes);
+        for (RecordPage.StoredRecord stored : page.entries()) {
+            if (stored.record().siblings().stream()
+                    .anyMatch(sibling -> sibling.value().length >= MIN_LONG_VALUE_BYTES)) {
+                WriteBatch batch = new WriteBatch();
+                entries(stored.key(), stored.record(), Record.empty(), () -> {}).forEach(entry -> put(entry, batch));
+                if (!batch.isEmpty()) {
+                    storage.apply(batch);
+                }
+            }
+        }
+        if (page.upTo() == null) {
+            WriteBatch batch = new WriteBatch();
+            putAllTermsMark(batch);
+            storage.apply(batch);
+            mayLackTerms = false;
+        }
+        completedUpTo = page.upTo();
+    }
+
+    private byte[] allTermsMark() {
+        return ReplicaKeys.buildMark(replica, number | ALL_TERMS_BIT);
+    }
+
+    private void putAllTermsMark(WriteBatch batch) {
+        batch.put(Space.META, allTermsMark(), StoredValueCodec.sealKey(FINISHED));
     }
 
     /** Returns true if a write of the key has to update the entries. */
@@ -135,7 +193,9 @@ final class FieldIndex {
         }
         Set<byte[]> entries = new TreeSet<>(Arrays::compareUnsigned);
         for (Sibling sibling : siblings) {
-            List<byte[]> terms = reader.terms(sibling.value());
+            FieldTerms found = reader.read(key.length, sibling.value());
+            hasSkippedContent |= found.skipsContent() && !counted.has(sibling.dot());
+            List<byte[]> terms = found.terms();
             if (terms.isEmpty() && !counted.has(sibling.dot())) {
                 onNoTerm.run();
             }
@@ -154,6 +214,9 @@ final class FieldIndex {
     }
 
     private void putMark(byte[] content, WriteBatch batch) {
+        if (!markStored) {
+            putAllTermsMark(batch);
+        }
         batch.put(Space.META, ReplicaKeys.buildMark(replica, number), StoredValueCodec.sealKey(content));
     }
 

@@ -6,6 +6,7 @@ import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.CandidateRange;
 import io.whorl.core.ring.IndexDefinition;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.layout.ReplicaKeys;
@@ -14,6 +15,7 @@ import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The {@linkplain FieldIndex indexes on JSON fields} of one replica. Every change of a record's values must pass
@@ -53,6 +55,15 @@ public final class FieldIndexes {
     /** Registers the task that runs whenever an index finds no term in a value. */
     public void onValueWithoutTerm(Runnable task) {
         onNoTerm = task;
+    }
+
+    /** Passes on the indexes that have left out content of their fields since the replica was opened. */
+    public void forEachWithSkippedContent(Consumer<IndexDefinition> action) {
+        for (int i = 0; i < indexes.size(); i++) {
+            if (indexes.get(i).hasSkippedContent()) {
+                action.accept(definitions.get(i));
+            }
+        }
     }
 
     // ---- definitions and marks
@@ -106,8 +117,13 @@ public final class FieldIndexes {
     public void removeDropped() {
         WriteBatch batch = new WriteBatch();
         for (long number : ReplicaKeys.markedIndexes(storage, replica)) {
-            if (find(number).isEmpty()) {
+            if (find(number & ~FieldIndex.ALL_TERMS_BIT).isPresent()) {
+                continue;
+            }
+            if ((number & FieldIndex.ALL_TERMS_BIT) == 0) {
                 ReplicaKeys.eraseIndex(replica, number, batch);
+            } else {
+                batch.delete(Space.META, ReplicaKeys.buildMark(replica, number));
             }
         }
         if (!batch.isEmpty()) {
@@ -166,7 +182,7 @@ public final class FieldIndexes {
     public int unbuilt() {
         int count = 0;
         for (int i = 0; i < indexes.size(); i++) {
-            count += indexes.get(i).isBuilt() ? 0 : 1;
+            count += indexes.get(i).isBuilt() && !indexes.get(i).mayLackTerms() ? 0 : 1;
         }
         return count;
     }
@@ -181,6 +197,13 @@ public final class FieldIndexes {
 
     /** Continues the build of the oldest unbuilt index. No change may be staged. */
     public void build(int maxRecords, int maxBytes) {
+        if (indexes.stream().allMatch(FieldIndex::isBuilt)) {
+            indexes.stream()
+                    .filter(FieldIndex::mayLackTerms)
+                    .findFirst()
+                    .ifPresent(index -> index.addMissingTerms(records, maxRecords, maxBytes));
+            return;
+        }
         indexes.stream()
                 .filter(index -> !index.isBuilt())
                 .findFirst()

@@ -13,6 +13,8 @@ import io.whorl.internal.raw.RawKey;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,17 +36,39 @@ import picocli.CommandLine.Parameters;
 public final class IndexCommand {
     private static final String POINTER = "The field as a JSON Pointer, such as /address/city.";
 
+    /**
+     * How many values an index misses, in the output of {@code --json}.
+     *
+     * @param partlyIndexed the values that have terms, and also elements of another type or beyond the limit
+     * @param sample true if the bucket has more values than were examined
+     */
+    public record ValueCounts(long examined, long withoutTerm, long partlyIndexed, boolean sample) {
+        static final ValueCounts NOT_COUNTED = new ValueCounts(0, 0, 0, true);
+
+        boolean missesAny() {
+            return withoutTerm + partlyIndexed > 0;
+        }
+
+        @Override
+        public String toString() {
+            return "no term in " + withoutTerm + " of " + (sample ? "the first " : "") + examined + " values"
+                    + (partlyIndexed == 0 ? "" : ", and only some elements of " + partlyIndexed);
+        }
+    }
+
     /** An index in the output of {@code --json}. */
-    public record IndexSummary(String bucket, String pointer, IndexField.TermType type, int percentBuilt) {
-        static IndexSummary of(String bucket, Index<?, ?, ?> index) {
+    public record IndexSummary(
+            String bucket, String pointer, IndexField.TermType type, int percentBuilt, ValueCounts values) {
+        static IndexSummary of(String bucket, Index<?, ?, ?> index, ValueCounts values) {
             return new IndexSummary(
-                    bucket, index.field().pointer(), index.field().type(), (int) (100 * index.progress()));
+                    bucket, index.field().pointer(), index.field().type(), (int) (100 * index.progress()), values);
         }
 
         @Override
         public String toString() {
             return bucket + " " + IndexField.of(type, pointer) + ": "
-                    + (percentBuilt == 100 ? "built" : percentBuilt + "% built");
+                    + (percentBuilt == 100 ? "built" : percentBuilt + "% built")
+                    + (values.missesAny() ? ", " + values : "");
         }
     }
 
@@ -86,14 +110,18 @@ public final class IndexCommand {
             }
             Index<?, RawKey, byte[]> index = bucket.values().index(field);
             while (!noWait && !awaitBuilt(index)) {
-                remark(IndexSummary.of(bucketName, index).toString());
+                remark(IndexSummary.of(bucketName, index, ValueCounts.NOT_COUNTED)
+                        .toString());
             }
-            IndexSummary summary = IndexSummary.of(bucketName, index);
+            ValueCounts values = IndexCoverage.measure(bucket, List.of(field), !noWait, this::remark)
+                    .get(0);
+            IndexSummary summary = IndexSummary.of(bucketName, index, values);
             print(summary, summary);
-            if (!noWait
-                    && index.scan().pageSize(1).keys().findAny().isEmpty()
-                    && bucket.values().scan().pageSize(1).keys().findAny().isPresent()) {
-                remark("warning: no value of the bucket has the field " + field + ". " + advice(field));
+            if (values.missesAny()) {
+                boolean missesAll = values.withoutTerm() == values.examined() && !values.sample();
+                remark("warning: "
+                        + (missesAll ? "no value of the bucket has the field " : "queries will miss some values of ")
+                        + field + ". " + advice(field));
             }
             return 0;
         }
@@ -104,7 +132,9 @@ public final class IndexCommand {
                         case TEXT -> "; numbers without quotes need --type number";
                         case NUMBER -> "; numbers in quotes, as in an imported table, need --type numeric-text";
                         case NUMERIC_TEXT -> "; a number must not have a comma or a unit";
-                        case INSTANT -> "; a date without a time and an offset needs --type text";
+                        case INSTANT ->
+                            "; a date without a time and an offset needs --type text, and a timestamp"
+                                    + " that is written as a number needs --type number";
                     };
         }
 
@@ -136,15 +166,22 @@ public final class IndexCommand {
         protected int run(WhorlClient client) {
             Collection<String> names = bucketName == null ? client.buckets().keySet() : List.of(bucketName);
             List<IndexSummary> indexes = names.stream()
-                    .flatMap(name ->
-                            RawBucket.withKeyParts(client, name, requireBucket(client, name)).knownIndexes().stream()
-                                    .map(index -> IndexSummary.of(name, index)))
+                    .flatMap(name -> summaries(RawBucket.withKeyParts(client, name, requireBucket(client, name))))
                     .toList();
             indexes.forEach(index -> print(index, index));
             if (indexes.isEmpty()) {
                 remark("there are no indexes");
             }
             return 0;
+        }
+
+        private Stream<IndexSummary> summaries(RawBucket<RawKey> bucket) {
+            List<Index<?, RawKey, byte[]>> indexes = bucket.knownIndexes();
+            List<IndexField<?>> fields =
+                    indexes.stream().<IndexField<?>>map(Index::field).toList();
+            List<ValueCounts> counts = IndexCoverage.measure(bucket, fields, false, this::remark);
+            return IntStream.range(0, indexes.size())
+                    .mapToObj(i -> IndexSummary.of(bucket.name(), indexes.get(i), counts.get(i)));
         }
     }
 

@@ -29,6 +29,9 @@ public final class IndexEntryCheck {
     private static final byte ENTRY = 'i';
     private static final byte BUILD_MARK = 'b';
 
+    /** Set in the index number of the second mark that each index has. */
+    private static final long ALL_TERMS_BIT = 1L << 62;
+
     /** The length of a tag, a replica id and an index number. */
     private static final int PREFIX_BYTES = 21;
 
@@ -113,7 +116,8 @@ public final class IndexEntryCheck {
             if (upTo.length == 0 || Arrays.compareUnsigned(key, upTo) <= 0) {
                 for (Sibling sibling :
                         StoredLayout.record(disk.originalRecord(stored)).siblings()) {
-                    reader.terms(sibling.value())
+                    reader.read(key.length, sibling.value())
+                            .terms()
                             .forEach(term -> entries.add(HexFormat.of().formatHex(TermCodec.entry(term, key))));
                 }
             }
@@ -139,7 +143,7 @@ public final class IndexEntryCheck {
         for (byte[] key : host.disk().range(Space.META, new byte[0], null).keySet()) {
             if (isOfIndex(key)) {
                 ReplicaId replica = replicaOf(key);
-                long number = ByteBuffer.wrap(key).getLong(PREFIX_BYTES - Long.BYTES);
+                long number = ByteBuffer.wrap(key).getLong(PREFIX_BYTES - Long.BYTES) & ~ALL_TERMS_BIT;
                 Optional<BucketDefinition> owned = state.bucket(replica.bucket())
                         .filter(bucket ->
                                 state.replicaNodes(bucket, replica.partition()).contains(host.id()));

@@ -1,0 +1,80 @@
+package io.whorl.cli.data;
+
+import io.whorl.api.IndexField;
+import io.whorl.api.WhorlException;
+import io.whorl.cli.data.IndexCommand.ValueCounts;
+import io.whorl.core.field.FieldTerms;
+import io.whorl.core.field.JsonFieldReader;
+import io.whorl.internal.raw.RawBucket;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Counts the values of a bucket that the queries of an index cannot find. */
+final class IndexCoverage {
+    private static final long MAX_SAMPLE_VALUES = 10_000;
+    private static final long MAX_SAMPLE_BYTES = 32 << 20;
+
+    private final JsonFieldReader reader;
+    private long examined;
+    private long withoutTerm;
+    private long partlyIndexed;
+    private boolean isSample;
+
+    private IndexCoverage(IndexField<?> field) {
+        this.reader = new JsonFieldReader(field);
+    }
+
+    /**
+     * Scans the bucket once, and returns the coverage of each field. Of siblings, the latest one counts.
+     *
+     * @param readsAll false to read only the beginning of a large bucket
+     * @param warnings is told if the scan fails. The counts are then those of a sample
+     */
+    static List<ValueCounts> measure(
+            RawBucket<?> bucket, List<IndexField<?>> fields, boolean readsAll, Consumer<String> warnings) {
+        if (fields.isEmpty()) {
+            return List.of();
+        }
+        List<IndexCoverage> coverages = fields.stream().map(IndexCoverage::new).toList();
+        try (Stream<Map.Entry<ByteBuffer, byte[]>> stream =
+                RawBucket.withStoredKeys(bucket.cluster(), bucket.name(), bucket.options())
+                        .values()
+                        .resolvedBy(siblings -> siblings.get(0))
+                        .scan()
+                        .stream()) {
+            Iterator<Map.Entry<ByteBuffer, byte[]>> entries = stream.iterator();
+            for (long count = 0, bytes = 0; entries.hasNext(); count++) {
+                if (!readsAll && (count == MAX_SAMPLE_VALUES || bytes >= MAX_SAMPLE_BYTES)) {
+                    coverages.forEach(coverage -> coverage.isSample = true);
+                    break;
+                }
+                Map.Entry<ByteBuffer, byte[]> entry = entries.next();
+                coverages.forEach(coverage -> coverage.examine(entry.getKey().capacity(), entry.getValue()));
+                bytes += entry.getValue().length;
+            }
+        } catch (WhorlException e) {
+            warnings.accept("warning: the values of bucket '" + bucket.name() + "' could not all be examined: "
+                    + e.getMessage());
+            coverages.forEach(coverage -> coverage.isSample = true);
+        }
+        return coverages.stream().map(IndexCoverage::counts).toList();
+    }
+
+    private void examine(int keyBytes, byte[] value) {
+        FieldTerms found = reader.read(keyBytes, value);
+        examined++;
+        if (found.terms().isEmpty()) {
+            withoutTerm++;
+        } else if (found.skipsContent()) {
+            partlyIndexed++;
+        }
+    }
+
+    private ValueCounts counts() {
+        return new ValueCounts(examined, withoutTerm, partlyIndexed, isSample);
+    }
+}
