@@ -77,6 +77,9 @@ final class RegisterPartition {
     /** Why stored registers could not be read; null if all could, since the replica was opened. */
     private String unreadableReason;
 
+    /** Repeats the opening that unreadable data has prevented. */
+    private Runnable reopen = () -> {};
+
     private boolean warnedOfKeptSlot;
     private long highestRound;
     private int maintenanceRuns;
@@ -110,6 +113,7 @@ final class RegisterPartition {
                 return;
             }
         }
+        replica.onSlotsChanged(!slots.incomingNodes().isEmpty());
         StorageFailure.runUnlessFull(this::rememberLostMajority); // the move's driver repeats it in takeOverSlot
         if (cancelSalvage() && hasLostData()) {
             acceptLoss();
@@ -154,6 +158,7 @@ final class RegisterPartition {
 
     private void onOpenFailed(StorageFailure failure, long ownerSince) {
         if (failure.isQuarantine()) {
+            reopen = () -> openLater(slots, ownerSince);
             onUnreadable(failure);
             rejectAwaitingTerm("the replica cannot be read");
         } else {
@@ -167,10 +172,18 @@ final class RegisterPartition {
             unreadableReason = failure.message();
             LOG.warn(
                     "Node {} cannot read its replica of the registers of partition {}, and does not serve them;"
-                            + " replace the node",
+                            + " replace the node if that lasts",
                     context.self(),
                     id.partition(),
                     failure.cause());
+            new RegisterRecheck(context, id, () -> closed, this::onReadable).after(failure);
+        }
+    }
+
+    private void onReadable() {
+        unreadableReason = null;
+        if (replica == null) {
+            reopen.run();
         }
     }
 

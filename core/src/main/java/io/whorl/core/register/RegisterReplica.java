@@ -29,11 +29,17 @@ final class RegisterReplica {
     private static final int MAX_PAGE_ENTRIES = 500;
     private static final int MAX_PAGE_BYTES = 1 << 20;
 
+    /** What a replica on a full disk may store while its partition moves. It is taken from the disk's reserve. */
+    private static final int MOVE_ALLOWANCE_BYTES = 64 << 10;
+
+    private static final int ENTRY_OVERHEAD_BYTES = 64;
+
     private final RegisterContext context;
     private final ReplicaId id;
     private final StoredRegisters stored;
     private final VersionAges ages;
     private StoredPromise promise;
+    private long moveAllowanceBytes;
     private long changes;
     private long durableChanges;
 
@@ -155,6 +161,26 @@ final class RegisterReplica {
         });
     }
 
+    /** Called with each change of the slots. */
+    void onSlotsChanged(boolean isMoving) {
+        moveAllowanceBytes = isMoving ? MOVE_ALLOWANCE_BYTES : 0;
+    }
+
+    /**
+     * A read or a move stores records again in a new term, and a move is how a full node gets space. A version that the
+     * replica has takes no further space. The allowance is for the changes that reached only a minority when the disks filled.
+     */
+    private boolean acceptsWhileFull(RegisterRecord record, RegisterRecord current) {
+        if (current != null && current.version() == record.version()) {
+            return true;
+        }
+        if (moveAllowanceBytes <= 0) {
+            return false;
+        }
+        moveAllowanceBytes -= record.value().length + ENTRY_OVERHEAD_BYTES;
+        return true;
+    }
+
     /** Promises a term. Requests from lower terms are rejected from then on. */
     void promiseTerm(Term term) {
         store(term, promise.swept(), null, null);
@@ -192,7 +218,9 @@ final class RegisterReplica {
         if (request.task() == RegisterReplicaAction.STORE
                 && request.record() != null
                 && request.record().isNewerThan(current)) {
-            if (!request.record().isRemoved() && !context.hasSpaceForValue()) {
+            if (!request.record().isRemoved()
+                    && !context.hasSpaceForValue()
+                    && !acceptsWhileFull(request.record(), current)) {
                 return response(request, RegisterReplicaStatus.UNABLE, null);
             }
             Term recordTerm = request.record().term(); // above the requester's term only during a RegisterSalvage

@@ -312,12 +312,12 @@ final class PeerRepair {
 
     private void sendDueRequests() {
         long now = shard.now();
-        if ((backingOff && now - backoffUntil < 0) || !shard.hasSpace()) {
+        if (backingOff && now - backoffUntil < 0) {
             return;
         }
         while (open.size() < MAX_IN_FLIGHT && !due.isEmpty()) {
             RepairExchange exchange = due.poll();
-            if (!exchange.isDue() || otherSources.leaveToRunningPull(exchange)) {
+            if (!exchange.isDue() || !hasSpaceFor(exchange) || otherSources.leaveToRunningPull(exchange)) {
                 continue;
             }
             long delay = limiter.hasCapacity(now) ? window.pauseNanos(now) : limiter.delayNanos();
@@ -335,6 +335,15 @@ final class PeerRepair {
                 limiter.spend(settings.batchBytes());
             }
         }
+    }
+
+    /** A full node may confirm that it lacks nothing, because it removes expired counters only after that. */
+    private boolean hasSpaceFor(RepairExchange exchange) {
+        return shard.hasSpace()
+                || (exchange.isSource()
+                        && exchange.catchUp().isVerifying()
+                        && exchange.dotsBehind() == 0
+                        && !exchange.receiver().isOpen());
     }
 
     private boolean tryAcquirePermit(ReplicaId id) {

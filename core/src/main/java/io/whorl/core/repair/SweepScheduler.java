@@ -144,8 +144,7 @@ final class SweepScheduler {
     }
 
     /**
-     * Begins an early sweep if space is short, unless one has just run. Counters are left to the regular sweeps,
-     * which compare them with the peers first.
+     * Begins an early sweep if space is short, unless one has just run.
      *
      * @return true if space is short, so that the caller has to call again soon
      */
@@ -155,7 +154,7 @@ final class SweepScheduler {
         }
         if (sweptEarlyAt.isEmpty() || shard.now() - sweptEarlyAt.getAsLong() >= EARLY_PAUSE_NANOS) {
             for (LocalReplica local : new ArrayList<>(replicas.values())) {
-                if (!local.replica().bucket().options().counters() && !mustWaitForHints(local.replica())) {
+                if (!mustWaitForHints(local.replica())) {
                     sweepEarly(local, null);
                 }
             }
@@ -169,13 +168,26 @@ final class SweepScheduler {
         }
         Replica replica = local.replica();
         long startedAt = shard.now();
-        long expiredBy = sweepTime() - EARLY_GRACE_MILLIS;
+        long expiredBy = earlySweepLimit(replica);
         Optional<DueKey> next = StorageFailure.getUnlessFull(
                 () -> replica.maintenance().sweepEarly(expiredBy, from, MAX_KEYS_PER_STEP, isComplete(replica)),
                 failure -> Optional.empty());
         throttle.recordStep(startedAt);
         sweptEarlyAt = OptionalLong.of(shard.now());
         next.ifPresent(entry -> throttle.afterPause(() -> sweepEarly(local, entry)));
+    }
+
+    /** Returns the latest expiry that an early sweep removes. Counters keep the margin of a regular sweep. */
+    private long earlySweepLimit(Replica replica) {
+        long now = sweepTime();
+        if (!replica.bucket().options().counters()) {
+            return now - EARLY_GRACE_MILLIS;
+        }
+        long compared = comparedUntil(replica, now);
+        if (compared < now) {
+            refresh.test(replica.id());
+        }
+        return Math.max(0, compared - 2 * COMPARISON_VALID_MILLIS);
     }
 
     private void sweep(LocalReplica local, int waits) {

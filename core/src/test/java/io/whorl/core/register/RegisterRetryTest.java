@@ -13,9 +13,13 @@ import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.state.RebalanceProgress;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -61,6 +65,53 @@ class RegisterRetryTest {
     private static void assertUnknown(RecordingCallback<RegisterResult> answer) {
         assertThat(answer.failure.outcome()).isEqualTo(Outcome.UNKNOWN);
         assertThat(answer.failure.detail()).contains("has changed since the operation was first sent");
+    }
+
+    @Test
+    void a_replica_is_healthy_again_when_the_engine_has_repaired_its_registers() {
+        change(KEY, PUT_IF_ABSENT, 0);
+        world.run(1_000);
+        WorldNode damaged = nodes.get(1);
+        damaged.storage.readFailure = StorageException.repairable("a bit has flipped", null);
+        send(new RegisterOperation(KEY, RegisterOperationType.GET, 0, ++lastOperation, null, false));
+        world.run(3_000);
+        assertThat(unreadable(damaged)).isNotEmpty();
+
+        damaged.storage.readFailure = null;
+        world.run(10_000);
+
+        assertThat(unreadable(damaged)).isEmpty();
+    }
+
+    private List<ReplicaId> unreadable(WorldNode node) {
+        List<ReplicaId> replicas = new ArrayList<>();
+        node.node
+                .monitor()
+                .collectStatus(
+                        lane -> replicas.addAll(lane.registers().unreadable().keySet()));
+        world.run(10);
+        return replicas;
+    }
+
+    @Test
+    void full_nodes_hand_their_registers_over_to_a_new_one() {
+        for (byte key = 0; key < 20; key++) {
+            change(new byte[] {key}, PUT_IF_ABSENT, Long.MAX_VALUE);
+        }
+        world.run(1_000);
+        nodes.subList(1, 3).forEach(node -> node.storage.onlyReserveLeft = true);
+        for (byte key = 20; key < 24; key++) { // These reach only a minority.
+            send(new RegisterOperation(new byte[] {key}, PUT_IF_ABSENT, Long.MAX_VALUE, ++lastOperation, KEY, false));
+        }
+        nodes.forEach(node -> node.storage.onlyReserveLeft = true);
+
+        world.node(3).contacts(nodes.get(0));
+        world.node(3).start();
+        world.run(120_000);
+
+        assertThat(nodes.get(0).node.state().orElseThrow())
+                .matches(state -> state.members().size() == 4, "has four members")
+                .matches(RebalanceProgress::isStable, "is stable");
     }
 
     @Test

@@ -37,6 +37,8 @@ public final class TestStorage implements StorageEngine {
     public boolean holdsSyncs;
     /** If not null, the exception that every apply, get, scan and sync throws. */
     public StorageException failure;
+    /** Thrown by every {@code get}, unless it is null. */
+    public StorageException readFailure;
     /** True to make every batch fail for lack of space. */
     public boolean full;
     /** True to report a lack of space and still accept batches, as a full disk does for deletes. */
@@ -142,6 +144,9 @@ public final class TestStorage implements StorageEngine {
 
     @Override
     public byte[] get(Space space, byte[] key) {
+        if (readFailure != null) {
+            throw readFailure;
+        }
         check();
         reads++;
         byte[] value = spaces.get(space).get(new ByteKey(key));
