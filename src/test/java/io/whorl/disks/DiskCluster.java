@@ -117,7 +117,10 @@ final class DiskCluster implements AutoCloseable, SkippedTime {
         };
         try {
             if (!attempt.getAsBoolean()) {
-                await(description).dontCatchUncaughtExceptions().until(attempt::getAsBoolean);
+                await(description)
+                        .dontCatchUncaughtExceptions()
+                        .pollInterval((polls, previous) -> Duration.ofMillis(Math.min(500, 20L * polls)))
+                        .until(attempt::getAsBoolean);
             }
         } catch (ConditionTimeoutException e) {
             throw new AssertionError("waited in vain for " + description, failure.get());
