@@ -36,6 +36,7 @@ import java.util.OptionalLong;
  * @param clusterLevel the level of the cluster; empty until the node belongs to one
  * @param supportedLevel the highest cluster level that this node supports. A node that supports only level 7 or lower
  *     leaves this and the three preceding components empty
+ * @param purgeBlocked why the node cannot remove deleted data from its files; empty if it can
  */
 public record NodeStatus(
         String nodeId,
@@ -57,7 +58,8 @@ public record NodeStatus(
         Optional<MoveProgress> incoming,
         OptionalLong moveBandwidth,
         OptionalInt clusterLevel,
-        OptionalInt supportedLevel) {
+        OptionalInt supportedLevel,
+        Optional<String> purgeBlocked) {
 
     /** Creates a status without data loss. */
     public NodeStatus(
@@ -136,6 +138,52 @@ public record NodeStatus(
                 OptionalInt.empty());
     }
 
+    /** Creates a status without a blocked purge. */
+    public NodeStatus(
+            String nodeId,
+            String address,
+            long epoch,
+            LastEnd lastEnd,
+            Optional<String> stopped,
+            List<MemberStatus> members,
+            List<String> voters,
+            List<MoveStatus> moves,
+            int slotsLeft,
+            int retiring,
+            int replicas,
+            int catchingUp,
+            List<ReplicaDoubt> inDoubt,
+            boolean storageFull,
+            List<Integer> silentLanes,
+            List<DataLoss> lost,
+            Optional<MoveProgress> incoming,
+            OptionalLong moveBandwidth,
+            OptionalInt clusterLevel,
+            OptionalInt supportedLevel) {
+        this(
+                nodeId,
+                address,
+                epoch,
+                lastEnd,
+                stopped,
+                members,
+                voters,
+                moves,
+                slotsLeft,
+                retiring,
+                replicas,
+                catchingUp,
+                inDoubt,
+                storageFull,
+                silentLanes,
+                lost,
+                incoming,
+                moveBandwidth,
+                clusterLevel,
+                supportedLevel,
+                Optional.empty());
+    }
+
     /** Rejects null components and copies the lists. */
     public NodeStatus {
         Objects.requireNonNull(nodeId, "nodeId");
@@ -146,6 +194,7 @@ public record NodeStatus(
         Objects.requireNonNull(moveBandwidth, "moveBandwidth");
         Objects.requireNonNull(clusterLevel, "clusterLevel");
         Objects.requireNonNull(supportedLevel, "supportedLevel");
+        Objects.requireNonNull(purgeBlocked, "purgeBlocked");
         members = List.copyOf(members);
         voters = List.copyOf(voters);
         moves = List.copyOf(moves);
@@ -182,8 +231,8 @@ public record NodeStatus(
 
     /**
      * Returns true if the node is running and all of the following hold: every member is alive and connected; the node
-     * stores no hints; no replica is lagging, catching up or quarantined; no lane is stalled; the disk has space; and
-     * there is no unaccepted data loss.
+     * stores no hints; no replica is lagging, catching up or quarantined; no lane is stalled; the disk has space for
+     * writes and purges; and there is no unaccepted data loss.
      */
     public boolean isHealthy() {
         return stopped.isEmpty()
@@ -192,6 +241,7 @@ public record NodeStatus(
                 && catchingUp == 0
                 && silentLanes.isEmpty()
                 && !storageFull
+                && purgeBlocked.isEmpty()
                 && lost.isEmpty()
                 && members.stream().allMatch(NodeStatus::isHealthy);
     }
@@ -223,7 +273,7 @@ public record NodeStatus(
                 + (retiring == 0 ? "" : ", " + retiring + " to drop")
                 + (catchingUp == 0 ? "" : ", " + catchingUp + " catching up")
                 + (lastEnd == LastEnd.CLOSED ? "" : ", last end " + lastEnd)
-                + (storageFull ? ", disk full" : "")
+                + (storageFull ? ", disk full" : "") + (purgeBlocked.isPresent() ? ", purge blocked" : "")
                 + (lost.isEmpty()
                         ? ""
                         : ", DATA IS LOST in "

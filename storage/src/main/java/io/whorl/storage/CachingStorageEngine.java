@@ -215,6 +215,11 @@ public final class CachingStorageEngine implements StorageEngine {
     }
 
     @Override
+    public Optional<String> purgeObstacle() {
+        return engine.purgeObstacle();
+    }
+
+    @Override
     public boolean hasLostEntries(ReplicaId replica) {
         return engine.hasLostEntries(replica);
     }

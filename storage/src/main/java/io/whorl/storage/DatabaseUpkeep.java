@@ -5,6 +5,7 @@ import io.whorl.storage.PurgeSchedule.PurgeDelay;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
@@ -27,7 +28,7 @@ final class DatabaseUpkeep implements AutoCloseable {
 
     // Both are null while the threads are stopped.
     private TieredCompactor merges;
-    private PurgeCompactor purges;
+    private volatile PurgeCompactor purges;
 
     DatabaseUpkeep(
             Path directory,
@@ -53,6 +54,10 @@ final class DatabaseUpkeep implements AutoCloseable {
         purges.onBlocked(failure -> onPurgeBlocked.accept(failure));
         freeSpace.onChecked(purges::onWritten);
         freeSpace.measureTemporaryBytesWith(purges::temporaryBytes);
+    }
+
+    Optional<String> purgeObstacle() {
+        return Optional.ofNullable(purges).flatMap(PurgeCompactor::obstacle);
     }
 
     void onPurgeBlocked(Consumer<StorageException> listener) {

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.rocksdb.ColumnFamilyHandle;
@@ -76,7 +77,8 @@ final class PurgeCompactor implements AutoCloseable {
     /** The size of the files while they are purged for lack of space, and otherwise 0. */
     private volatile long urgentBytes;
 
-    private boolean blocked;
+    /** The space that the last purge has lacked, or 0 if it could run. */
+    private volatile long requiredBytes;
 
     /** Starts the purge thread. */
     PurgeCompactor(
@@ -104,6 +106,17 @@ final class PurgeCompactor implements AutoCloseable {
     /** Sets the listener for a purge that cannot run because the disk is full. It is called on the purge thread. */
     void onBlocked(Consumer<StorageException> listener) {
         onBlocked = listener;
+    }
+
+    /** Returns why the last purge could not run. It is repeated as soon as there is space. */
+    Optional<String> obstacle() {
+        long bytes = requiredBytes;
+        return bytes == 0 ? Optional.empty() : Optional.of(describeObstacle(bytes));
+    }
+
+    private String describeObstacle(long bytes) {
+        return "deleted data cannot be removed from the files in " + directory + ", because that takes " + bytes
+                + " bytes of temporary space; free some space or enlarge the volume";
     }
 
     /** Called by a writer about once per megabyte, so that writes do not outrun the compactions that free space. */
@@ -137,7 +150,7 @@ final class PurgeCompactor implements AutoCloseable {
                 dropped.bytes(),
                 space.spareBytes(),
                 space.reserveBytes());
-        if (schedule.isDue(sample)) {
+        if (schedule.isDue(sample) || (requiredBytes > 0 && space.admitsPurge(requiredBytes))) {
             Instant start = Instant.now();
             urgentBytes = sample.isShortOfSpace() ? fileBytes : 0;
             boolean drained = space.admitsDelete() && drainJournal.getAsBoolean();
@@ -179,7 +192,7 @@ final class PurgeCompactor implements AutoCloseable {
             if (!requireSpace(Math.min(bytes, largestStepBytes()))) {
                 return false;
             }
-            blocked = false;
+            requiredBytes = 0;
             PurgePass pass = new PurgePass(rocks, space.budget().purgeSliceBytes(), dropped.places());
             for (PurgeSlice slice = nextOf(pass); slice != null; slice = nextOf(pass)) {
                 rocks.db().compactRange(rocks.families().get(slice.family()), slice.from(), slice.to(), compactOptions);
@@ -225,12 +238,11 @@ final class PurgeCompactor implements AutoCloseable {
         if (rocks.db().getLongProperty(StallAwareWriter.COMPACTIONS) > 0) {
             return false; // That compaction returns its space when it ends.
         }
-        String message = "deleted data cannot be removed from the files in " + directory + ", because that takes "
-                + bytes + " bytes of temporary space; free some space or enlarge the volume";
-        if (!blocked) {
-            blocked = true;
+        String message = describeObstacle(bytes);
+        if (requiredBytes == 0) {
             LOG.warn("A purge is blocked: {}", message);
         }
+        requiredBytes = Math.max(1, bytes);
         if (!space.isEnough()) {
             onBlocked.accept(new StorageException(StorageErrorType.FULL, message));
         }

@@ -300,6 +300,11 @@ public final class RocksStorageEngine implements StorageEngine {
     }
 
     @Override
+    public Optional<String> purgeObstacle() {
+        return upkeep.purgeObstacle();
+    }
+
+    @Override
     public boolean hasLostEntries(ReplicaId replica) {
         return fence.contains(replica);
     }

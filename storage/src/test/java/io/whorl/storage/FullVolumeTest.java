@@ -55,7 +55,8 @@ class FullVolumeTest {
     private static void deleteKeys(StorageEngine engine) {
         int stored = fill(engine);
         for (int i = 0; i < stored; i += 3) {
-            engine.apply(new WriteBatch().delete(Space.RECORDS, key(i)).put(Space.DOTS, key(i), key(i)));
+            applyWhenAccepted(
+                    engine, new WriteBatch().delete(Space.RECORDS, key(i)).put(Space.DOTS, key(i), key(i)));
         }
         refill(engine, stored, number -> number % 3 == 0);
     }
@@ -81,8 +82,11 @@ class FullVolumeTest {
         }
         await("a report").untilAsserted(() -> assertThat(reports).isNotEmpty());
         assertThat(reports.get(0)).matches(StorageException::isFull).hasMessageContaining("cannot be removed");
+        assertThat(engine.purgeObstacle()).isPresent();
+
         Files.delete(foreign);
         putWhenAccepted(engine, 0);
+        await("the purge").until(() -> engine.purgeObstacle().isEmpty());
     }
 
     /** Returns the number of values that were stored. */
@@ -91,14 +95,14 @@ class FullVolumeTest {
         while (stored < VALUES) {
             putWhenAccepted(engine, stored++);
         }
-        while (put(engine, stored)) {
+        while (apply(engine, put(stored))) {
             stored++;
         }
         return stored;
     }
 
     private static void refill(StorageEngine engine, int stored, IntPredicate isDeleted) {
-        int end = stored + VALUES / 5;
+        int end = stored + VALUES / 8;
         for (int i = stored; i < end; i++) {
             putWhenAccepted(engine, i);
         }
@@ -108,14 +112,23 @@ class FullVolumeTest {
     }
 
     private static void putWhenAccepted(StorageEngine engine, int number) {
-        if (!put(engine, number)) {
-            await("space for value " + number).until(() -> put(engine, number));
+        applyWhenAccepted(engine, put(number));
+    }
+
+    /** Even a delete may have to wait, while a compaction takes the reserve. */
+    private static void applyWhenAccepted(StorageEngine engine, WriteBatch batch) {
+        if (!apply(engine, batch)) {
+            await("space").until(() -> apply(engine, batch));
         }
     }
 
-    private static boolean put(StorageEngine engine, int number) {
+    private static WriteBatch put(int number) {
+        return new WriteBatch().put(Space.RECORDS, key(number), value(number));
+    }
+
+    private static boolean apply(StorageEngine engine, WriteBatch batch) {
         try {
-            engine.apply(new WriteBatch().put(Space.RECORDS, key(number), value(number)));
+            engine.apply(batch);
             return true;
         } catch (StorageException e) {
             assertThat(e).as("RocksDB itself never runs out of space").hasMessageContaining("must stay free");

@@ -48,6 +48,11 @@ final class CrashableStorageEngine implements StorageEngine {
     }
 
     @Override
+    public Optional<String> purgeObstacle() {
+        return disk.purgeObstacle();
+    }
+
+    @Override
     public boolean hasLostEntries(ReplicaId replica) {
         return disk.hasLostEntries(replica);
     }

@@ -143,6 +143,11 @@ public final class NodeMonitor {
         return context.diskSpace().isFull();
     }
 
+    /** See {@link StorageEngine#purgeObstacle}. */
+    public Optional<String> purgeObstacle() {
+        return context.ports().storage().purgeObstacle();
+    }
+
     /** Returns the data whose last copy was on a removed member, unless an operator has accepted the loss. */
     public List<DataLoss> dataLosses() {
         return cluster.losses().all();

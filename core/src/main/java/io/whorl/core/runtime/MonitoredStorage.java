@@ -87,6 +87,11 @@ final class MonitoredStorage implements StorageEngine {
     }
 
     @Override
+    public Optional<String> purgeObstacle() {
+        return engine.purgeObstacle();
+    }
+
+    @Override
     public boolean hasLostEntries(ReplicaId replica) {
         return engine.hasLostEntries(replica);
     }

@@ -89,6 +89,11 @@ public interface StorageEngine extends AutoCloseable {
         return false;
     }
 
+    /** Returns why the engine cannot remove deleted data from its files, if it cannot. The call is cheap. */
+    default Optional<String> purgeObstacle() {
+        return Optional.empty();
+    }
+
     /** Returns the memory limit of an engine that keeps its data on the heap, and empty for any other engine. */
     default Optional<SpaceReserve> reserve() {
         return Optional.empty();

@@ -122,7 +122,7 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
             warnings.add(new ClusterWarning(
                     true,
                     status.address() + " has unreadable registers in " + CountedNoun.of(ofRegisters, "replica") + ".",
-                    "They are not rebuilt. Check its disk, and replace the node."));
+                    "Check its disk. If they are not rebuilt, replace the node."));
         }
         if (status.catchingUp() > 0) {
             warnings.add(new ClusterWarning(
@@ -154,6 +154,11 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
                         true,
                         status.address() + " has stopped: " + reason,
                         "Read its log, fix the cause, and restart it.")));
+        status.purgeBlocked()
+                .ifPresent(reason -> warnings.add(new ClusterWarning(
+                        false,
+                        status.address() + " lacks the space to remove deleted data from its files.",
+                        "Free some space, or enlarge the volume.")));
         if (status.storageFull()) {
             warnings.add(new ClusterWarning(
                     true,

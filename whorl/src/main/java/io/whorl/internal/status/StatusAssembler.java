@@ -97,7 +97,8 @@ record StatusAssembler(
                                 .toList()),
                 OptionalLong.of(node.moveBandwidth()),
                 state.stream().mapToInt(ClusterState::level).findFirst(),
-                OptionalInt.of(node.supportedLevel()));
+                OptionalInt.of(node.supportedLevel()),
+                node.purgeObstacle());
     }
 
     private List<DataLoss> losses(Optional<ClusterState> state, Collection<LaneStatus> reports) {

@@ -55,6 +55,11 @@ final class CountingStorageEngine implements StorageEngine {
     }
 
     @Override
+    public Optional<String> purgeObstacle() {
+        return storage.purgeObstacle();
+    }
+
+    @Override
     public boolean hasSpace() {
         return storage.hasSpace();
     }

@@ -53,6 +53,7 @@ record MemberHealth(NodeStatus status, Metrics metrics) {
         if (status.storageFull()) {
             words.add("disk full");
         }
+        status.purgeBlocked().ifPresent(reason -> words.add("purge blocked"));
         if (!status.silentLanes().isEmpty()) {
             words.add("unresponsive lanes: " + status.silentLanes());
         }
@@ -76,12 +77,13 @@ record MemberHealth(NodeStatus status, Metrics metrics) {
                     + CountedNoun.of(status.inDoubt().size(), "replica")
                     + " with unreadable data. Check its disk; 'whorl status " + address + "' shows which."
                     + (status.inDoubt().stream().anyMatch(ReplicaDoubt::registers)
-                            ? " Unreadable registers are not rebuilt, so replace the node."
+                            ? " If its registers stay unreadable, replace the node."
                             : ""));
         }
         if (status.storageFull()) {
             problems.add("disk full: " + address + " rejects writes. Free some space, or add a node.");
         }
+        status.purgeBlocked().ifPresent(reason -> problems.add("purge blocked: " + address + ": " + reason));
         status.stopped().ifPresent(reason -> problems.add("stopped: " + address + ": " + reason));
         OptionalLong certificateDays = certificateDays();
         if (certificateDays.isPresent() && certificateDays.getAsLong() < MIN_CERTIFICATE_DAYS) {
