@@ -19,10 +19,7 @@ import java.util.TreeMap;
  * the cluster state and with the lane's replicas. Confined to the lane.
  */
 public final class Evictor implements ReplicaRegistry.ReplicaObserver {
-    /**
-     * The ledgers of a bucket may list this many keys on a node, which takes about 10 MiB. Large buckets list more. On a
-     * node in memory all buckets share this number, because their data takes most of the heap.
-     */
+    /** The ledgers of all buckets together may list this many keys on a node, in about 10 MiB. Large buckets list more. */
     private static final int MIN_LISTED_KEYS = 1 << 16;
 
     private static final int MIN_LISTED_KEYS_PER_REPLICA = 16;
@@ -32,7 +29,6 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
     private final ReplicaRegistry replicas;
     private final BucketUsages usages;
     private final Runnable onQuarantine;
-    private final boolean inMemory;
 
     /** By bucket number. */
     private final Map<Long, BucketShare> shares = new TreeMap<>();
@@ -41,21 +37,14 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
 
     /**
      * @param lane the index of the shard's lane
-     * @param inMemory whether the node keeps its data on the heap
      * @param onQuarantine called when a replica cannot be read
      */
-    public Evictor(
-            ShardContext shard,
-            int lane,
-            ReplicaRegistry replicas,
-            BucketUsages usages,
-            boolean inMemory,
-            Runnable onQuarantine) {
+    public Evictor(ShardContext shard, int lane, ReplicaRegistry replicas, BucketUsages usages, Runnable onQuarantine) {
+
         this.shard = shard;
         this.lane = lane;
         this.replicas = replicas;
         this.usages = countedUsages(usages, lane, shard.bugs());
-        this.inMemory = inMemory;
         this.onQuarantine = onQuarantine;
     }
 
@@ -82,7 +71,7 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
             bucket.options().maxBytes().ifPresent(maxBytes -> bound(bucket.number(), maxBytes));
         }
         if (!shares.isEmpty()) {
-            int capacity = MIN_LISTED_KEYS / state.ring().partitions() / (inMemory ? shares.size() : 1);
+            int capacity = MIN_LISTED_KEYS / state.ring().partitions() / shares.size();
             shares.values().forEach(share -> share.setMinCapacity(Math.max(MIN_LISTED_KEYS_PER_REPLICA, capacity)));
             replicas.openReplicas().forEach(this::onOpened);
         }

@@ -190,13 +190,7 @@ public final class Shard {
         recovery = new ReplicaRecovery(context, antiEntropy);
         roster = new ReplicaRoster(
                 nodeContext, context, ownsPartition, replicas, directReads, antiEntropy, recovery, retirement);
-        evictor = new Evictor(
-                context,
-                index,
-                replicas,
-                services.bucketUsages(),
-                storage.reserve().isPresent(),
-                this::onQuarantine);
+        evictor = new Evictor(context, index, replicas, services.bucketUsages(), this::onQuarantine);
         reclaimer = storage.reserve()
                 .map(reserve -> MemoryReclaimer.start(
                         context, reserve, replicas, evictor, services.bucketUsages(), this::onQuarantine))
