@@ -1,0 +1,22 @@
+package io.whorl.processes;
+
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+@Tag("every-jdk")
+class RedeployTest {
+    @Test
+    void the_class_loader_of_closed_nodes_and_clients_is_collected() throws Exception {
+        ChildProcess child = ChildProcess.start(
+                List.of("-XX:SoftRefLRUPolicyMSPerMB=0"),
+                System.getProperty("java.class.path"),
+                RedeployProcess.class.getName());
+        try {
+            child.expect("collected");
+        } finally {
+            child.kill();
+        }
+    }
+}
