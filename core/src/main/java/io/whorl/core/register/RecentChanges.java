@@ -1,9 +1,9 @@
 package io.whorl.core.register;
 
+import io.whorl.core.register.RegisterCaches.CacheContent;
 import io.whorl.core.ring.KeyHash;
-import java.util.ArrayDeque;
+import io.whorl.core.ring.ReplicaId;
 import java.util.Optional;
-import java.util.Queue;
 
 /**
  * The last changes that a writer has committed in its term. A register's record names only the operation that changed it
@@ -13,9 +13,11 @@ import java.util.Queue;
  * register are all of its changes since the version that the first of them replaced.
  */
 final class RecentChanges {
+    /** The log is searched from end to end, so it stays short even if there is memory. */
     static final int MAX_CHANGES = 1_000;
 
-    private final Queue<CommittedChange> changes = new ArrayDeque<>();
+    /** By version. */
+    private final RegisterCache<Long, CommittedChange> changes;
 
     /**
      * A change in the log.
@@ -25,18 +27,27 @@ final class RecentChanges {
      */
     record CommittedChange(long keyHash, long operation, long previousVersion, boolean replacedValue, long version) {}
 
+    RecentChanges(RegisterCaches caches, ReplicaId id) {
+        this.changes = caches.open(id, CacheContent.CHANGES, version -> 0, evicted -> {});
+    }
+
+    /** Releases the log at the end of the term. */
+    void close() {
+        changes.close();
+    }
+
     /** Records a change that a majority has stored. */
     void add(byte[] key, long operation, long previousVersion, boolean replacedValue, long version) {
-        if (changes.size() == MAX_CHANGES) {
-            changes.remove();
+        if (changes.values().size() == MAX_CHANGES) {
+            changes.evictOldest();
         }
-        changes.add(new CommittedChange(KeyHash.of(key), operation, previousVersion, replacedValue, version));
+        changes.put(version, new CommittedChange(KeyHash.of(key), operation, previousVersion, replacedValue, version));
     }
 
     /** Returns the change that an operation has made to a register, or empty if the log has no such change. */
     Optional<CommittedChange> changeBy(byte[] key, long operation) {
         long keyHash = KeyHash.of(key);
-        for (CommittedChange change : changes) {
+        for (CommittedChange change : changes.values()) {
             if (change.operation == operation && change.keyHash == keyHash) {
                 return Optional.of(change);
             }
@@ -47,7 +58,7 @@ final class RecentChanges {
     /** Returns the version after which the log has every change of a register that has the given version now. */
     long completeAfter(byte[] key, long currentVersion) {
         long keyHash = KeyHash.of(key);
-        for (CommittedChange change : changes) {
+        for (CommittedChange change : changes.values()) {
             if (change.keyHash == keyHash) {
                 return change.previousVersion;
             }

@@ -120,6 +120,9 @@ public interface RegisterContext {
     /** Returns the shard's register requests that are waiting for responses. */
     RegisterRequestTable requests();
 
+    /** Returns the memory that the shard's partitions share. */
+    RegisterCaches caches();
+
     /** Returns the planted bugs that are enabled; none outside tests. */
     PlantedBugs bugs();
 }

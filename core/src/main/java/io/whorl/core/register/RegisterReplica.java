@@ -47,7 +47,7 @@ final class RegisterReplica {
         this.context = context;
         this.id = id;
         this.stored = new StoredRegisters(context.storage(), id);
-        this.ages = new VersionAges(context.now(), context.skippedTime());
+        this.ages = new VersionAges(context.caches(), id, context.now(), context.skippedTime());
     }
 
     /**

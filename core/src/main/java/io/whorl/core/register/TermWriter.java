@@ -7,6 +7,7 @@ import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
+import io.whorl.core.register.RegisterCaches.CacheContent;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.ByteKey;
 import java.util.ArrayDeque;
@@ -24,8 +25,7 @@ import java.util.function.Predicate;
  * term ends when the process stops, when the slots change, or when a replica has promised a higher term.
  */
 final class TermWriter {
-    /** The maximum number of cached versions. Any other register has to be read again. */
-    private static final int MAX_CACHED_VERSIONS = 10_000;
+
     /** The term ends if a poll reaches no majority for this long, so that another node can try. */
     private static final long NO_MAJORITY_TIMEOUT_NANOS = 10_000_000_000L;
     /** The same timeout when the missing replicas are unreachable or suspected. */
@@ -45,15 +45,8 @@ final class TermWriter {
     private final Map<ByteKey, Queue<WriterTask>> tasks = new LinkedHashMap<>();
     private final Queue<WriterTask> starting = new ArrayDeque<>();
     private final Map<RegisterPoll, PollCondition> polls = new LinkedHashMap<>();
-    private final Map<ByteKey, KnownVersion> versionCache = new LinkedHashMap<>(16, 0.75f, true) {
-        private static final long serialVersionUID = 1L;
-
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<ByteKey, KnownVersion> eldest) {
-            return size() > MAX_CACHED_VERSIONS;
-        }
-    };
-    private final RecentChanges recentChanges = new RecentChanges();
+    private final RegisterCache<ByteKey, KnownVersion> versionCache;
+    private final RecentChanges recentChanges;
     private long nextVersion;
     private long purgedVersion;
     private long highestRound;
@@ -97,6 +90,8 @@ final class TermWriter {
         this.nextVersion = localReplica.highestVersion() + 1;
         this.purgedVersion = localReplica.purgedVersion();
         this.onEnded = onEnded;
+        this.versionCache = context.caches().open(id, CacheContent.VERSIONS, key -> key.bytes().length, evicted -> {});
+        this.recentChanges = new RecentChanges(context.caches(), id);
     }
 
     Term term() {
@@ -374,6 +369,8 @@ final class TermWriter {
             condition.updateBacklog(poll);
         });
         polls.clear();
+        versionCache.close();
+        recentChanges.close();
         List<WriterTask> abandoned = new ArrayList<>();
         tasks.values().forEach(abandoned::addAll);
         tasks.clear();

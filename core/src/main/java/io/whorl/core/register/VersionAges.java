@@ -1,11 +1,10 @@
 package io.whorl.core.register;
 
 import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.register.RegisterCaches.CacheContent;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.version.ByteKey;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /**
  * Tracks when a replica stored the current version of each register, so that a lock's lease can expire while no caller
@@ -17,25 +16,19 @@ import java.util.Map;
  * never too high.
  */
 final class VersionAges {
-    /** About 1,000 registers with short keys. */
-    private static final int MAX_BYTES = 128 << 10;
-
-    /** Estimated heap per entry, without the key's bytes. */
-    private static final int ENTRY_BYTES = 120;
-
-    /** Oldest first. */
-    private final Map<ByteKey, StoredVersion> entries = new LinkedHashMap<>();
+    private final RegisterCache<ByteKey, StoredVersion> entries;
 
     private final SkippedTime skipped;
     private long untrackedSince;
-    private int bytes;
 
     /**
      * Two writers can use one version number for different changes, so the operation is part of a version's identity.
      */
     private record StoredVersion(long version, long operation, long storedAt) {}
 
-    VersionAges(long openedAt, SkippedTime skipped) {
+    VersionAges(RegisterCaches caches, ReplicaId id, long openedAt, SkippedTime skipped) {
+        this.entries = caches.open(
+                id, CacheContent.AGES, key -> key.bytes().length, evicted -> untrackedSince = evicted.storedAt());
         this.skipped = skipped;
         this.untrackedSince = openedAt;
     }
@@ -44,33 +37,13 @@ final class VersionAges {
     void onStored(byte[] key, RegisterRecord record, long now) {
         ByteKey name = new ByteKey(key);
         StoredVersion previous = entries.get(name);
-        if (previous != null) {
-            if (previous.version() == record.version() && previous.operation() == record.operation()) {
-                return;
-            }
+        if (record.isRemoved()) {
             entries.remove(name);
-            bytes -= weight(name);
-        }
-        if (!record.isRemoved()) {
+        } else if (previous == null
+                || previous.version() != record.version()
+                || previous.operation() != record.operation()) {
             entries.put(name, new StoredVersion(record.version(), record.operation(), now));
-            bytes += weight(name);
-            evict();
         }
-    }
-
-    private void evict() {
-        Iterator<Map.Entry<ByteKey, StoredVersion>> oldestFirst =
-                entries.entrySet().iterator();
-        while (bytes > MAX_BYTES) {
-            Map.Entry<ByteKey, StoredVersion> oldest = oldestFirst.next();
-            untrackedSince = oldest.getValue().storedAt();
-            bytes -= weight(oldest.getKey());
-            oldestFirst.remove();
-        }
-    }
-
-    private static int weight(ByteKey key) {
-        return ENTRY_BYTES + key.bytes().length;
     }
 
     /**

@@ -15,6 +15,7 @@ import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterPage;
@@ -464,6 +465,20 @@ public sealed interface KeyRequest<R> {
 
         @Override
         public void start(ShardRequests shard, PendingRequest<RegisterResult> pending) {
+            if (operation.type() == RegisterOperationType.GET
+                    && !pending.readWindow().isOpen()) {
+                shard.defer(pending, () -> begin(shard, pending));
+            } else {
+                begin(shard, pending);
+            }
+        }
+
+        private void begin(ShardRequests shard, PendingRequest<RegisterResult> pending) {
+            if (operation.type() == RegisterOperationType.GET) {
+                // Each replica sends its value, and only after a whole burst of gets has begun.
+                pending.onValuesHeld((long) pending.bucket.options().replicas()
+                        * shard.registers().expectedValueBytes());
+            }
             if (operation.timeToLiveMillis() == RegisterAttributes.KEEP_EXPIRY) {
                 ExpiryKeepingReplace.begin(shard.registers(), operation, pending);
                 return;

@@ -1,6 +1,7 @@
 package io.whorl.core.request;
 
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.Callback;
@@ -10,6 +11,7 @@ import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.register.RegisterCaches;
 import io.whorl.core.register.RegisterCommand;
 import io.whorl.core.register.RegisterContext;
 import io.whorl.core.register.RegisterHealth;
@@ -65,10 +67,14 @@ public final class RegisterHost implements RegisterContext {
     private final IntPredicate ownsPartition;
     private final RandomSource random;
     private final RegisterRequestTable requestTable;
+    private final RegisterCaches caches;
     private final RegisterService registers;
     private final Map<ReplicaId, RegisterSlots> slots = new TreeMap<>();
     private final TransactionHost transactions;
     private boolean valuesMayExpire;
+
+    /** A decaying maximum of the sizes of the values that this lane has written or served. It starts cautiously. */
+    private int recentValueBytes = 256 << 10;
 
     /**
      * @param ownsPartition tests whether a partition belongs to this lane
@@ -86,6 +92,7 @@ public final class RegisterHost implements RegisterContext {
         this.ownsPartition = ownsPartition;
         this.random = random;
         this.requestTable = new RegisterRequestTable(shard.lane(), outbox::nextForwardNumber);
+        this.caches = new RegisterCaches(context.options().get(NodeOptions.REGISTER_CACHE_BYTES));
         this.registers = new RegisterService(this);
         this.transactions = new TransactionHost(context, shard, this, hostOfPartition);
     }
@@ -109,6 +116,7 @@ public final class RegisterHost implements RegisterContext {
             if (id.bucket() <= newer.epoch() && newer.bucket(id.bucket()).isEmpty()) {
                 slots.remove(id);
                 registers.drop(id);
+                caches.drop(id);
             }
         }
         if (!valuesMayExpire && newer.level() >= ClusterLevel.TRANSACTIONS) {
@@ -148,6 +156,9 @@ public final class RegisterHost implements RegisterContext {
     }
 
     void begin(RegisterCommand command, Callback<RegisterResult> callback) {
+        if (command.value() != null) {
+            recordValue(command.value());
+        }
         try {
             if (needsSpace(command)) {
                 shard.requireSpace(command.value().length);
@@ -168,6 +179,15 @@ public final class RegisterHost implements RegisterContext {
                 && command.value() != null
                 && (command.type() == RegisterOperationType.PUT_IF_ABSENT
                         || command.value().length > SMALL_VALUE_BYTES);
+    }
+
+    private void recordValue(byte[] value) {
+        recentValueBytes = Math.max(value == null ? 0 : value.length, recentValueBytes - recentValueBytes / 16);
+    }
+
+    /** Returns the size that the next value to be read probably does not exceed. */
+    int expectedValueBytes() {
+        return recentValueBytes;
     }
 
     TransactionHost transactions() {
@@ -352,11 +372,19 @@ public final class RegisterHost implements RegisterContext {
 
     @Override
     public void respond(NodeId to, long incarnation, RegisterMessage message) {
+        if (message instanceof RegisterMessage.RegisterReplicaResponse response) {
+            recordValue(response.record() == null ? null : response.record().value());
+        }
         if (to.equals(self())) {
             shard.execute(() -> registers.onMessage(to, incarnation, message));
         } else {
             shard.respond(to, incarnation, message);
         }
+    }
+
+    @Override
+    public RegisterCaches caches() {
+        return caches;
     }
 
     @Override

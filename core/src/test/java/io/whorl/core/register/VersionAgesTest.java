@@ -4,15 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.testing.WorldNode;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class VersionAgesTest {
     private static final byte[] KEY = WorldNode.bytes("lock");
     private static final RegisterRecord FIRST = new RegisterRecord(new Term(1, 1, 1), 1, 7, KEY);
 
-    private final VersionAges ages = new VersionAges(100, SkippedTime.NONE);
+    private final RegisterCaches caches = new RegisterCaches(128 << 10);
+    private final VersionAges ages = new VersionAges(caches, new ReplicaId(1, 0), 100, SkippedTime.NONE);
 
     @Test
     void a_value_from_before_the_start_is_aged_from_the_start() {
@@ -35,6 +39,32 @@ class VersionAgesTest {
         for (int i = 0; i < 10_000; i++) {
             ages.onStored(WorldNode.bytes("other-" + i), FIRST, 300);
         }
+
+        assertThat(ages.ageNanos(KEY, 400)).isEqualTo(100);
+    }
+
+    @Test
+    void partitions_share_one_bound_and_a_flood_spares_the_few_registers_of_another_bucket() {
+        ages.onStored(KEY, FIRST, 200);
+        ages.onStored(WorldNode.bytes("renewed"), FIRST, 250);
+        List<VersionAges> flooded = new ArrayList<>();
+        for (int partition = 0; partition < 64; partition++) {
+            VersionAges other = new VersionAges(caches, new ReplicaId(2, partition), 100, SkippedTime.NONE);
+            flooded.add(other);
+            other.onStored(KEY, FIRST, 200);
+            for (int i = 0; i < 100; i++) {
+                other.onStored(WorldNode.bytes("other-" + i), FIRST, 300);
+            }
+        }
+
+        assertThat(flooded).extracting(other -> other.ageNanos(KEY, 400)).containsOnly(100L);
+        assertThat(ages.ageNanos(KEY, 400)).isEqualTo(200);
+    }
+
+    @Test
+    void a_closed_cache_never_reports_a_register_as_older_than_it_is() {
+        caches.drop(new ReplicaId(1, 0));
+        ages.onStored(KEY, FIRST, 300);
 
         assertThat(ages.ageNanos(KEY, 400)).isEqualTo(100);
     }

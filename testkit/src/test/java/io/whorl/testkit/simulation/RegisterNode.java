@@ -4,6 +4,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.register.RegisterCaches;
 import io.whorl.core.register.RegisterCommand;
 import io.whorl.core.register.RegisterContext;
 import io.whorl.core.register.RegisterRequestTable;
@@ -33,6 +34,7 @@ import java.util.Optional;
  * A node that runs only the registers of one partition: the production code on minimal implementations of the ports.
  */
 final class RegisterNode implements RegisterContext, StorageEngine, Lane {
+    private final RegisterCaches caches = new RegisterCaches(1 << 20);
     private final RegisterExploration exploration;
     private final NodeId id;
     private final SimulatedDisk disk = new SimulatedDisk();
@@ -328,6 +330,11 @@ final class RegisterNode implements RegisterContext, StorageEngine, Lane {
     @Override
     public void respond(NodeId to, long toIncarnation, RegisterMessage message) {
         exploration.send(this, to, toIncarnation, message);
+    }
+
+    @Override
+    public RegisterCaches caches() {
+        return caches;
     }
 
     @Override

@@ -1,0 +1,170 @@
+package io.whorl.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.MemoryBudget;
+import io.whorl.Whorl;
+import io.whorl.WhorlBuilder;
+import io.whorl.WhorlClient;
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.api.OverloadedException;
+import io.whorl.api.Registers;
+import io.whorl.api.View;
+import io.whorl.api.ViewTooLargeException;
+import io.whorl.support.Waits;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/** Asks for several times its heap in one of several ways, and prints {@code passed} if the nodes hold and recover. */
+final class SmallHeapProcess {
+    private static final int KEYS = 10;
+    private static final int VALUE_BYTES = 200_000;
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    /** The callbacks that wait for the test, which stands for a slow executor. Null while they run at once. */
+    private static List<Runnable> delayed;
+
+    private static final ExecutorService POOL = Executors.newCachedThreadPool();
+
+    private SmallHeapProcess() {}
+
+    /** @param arguments the part to run, and a directory */
+    public static void main(String[] arguments) {
+        try {
+            Path directory = Path.of(arguments[1]);
+            switch (arguments[0]) {
+                case "callbacks" -> slowCallbacks(directory);
+                case "views" -> manyViews(directory);
+                default -> throw new IllegalArgumentException(arguments[0]);
+            }
+            System.out.println("passed");
+        } finally {
+            POOL.shutdown();
+        }
+    }
+
+    private static WhorlBuilder node(Path directory) {
+        return Whorl.builder()
+                .dataDirectory(directory)
+                .partitions(4)
+                .memory(MemoryBudget.of(8 << 20))
+                .requestTimeout(TIMEOUT);
+    }
+
+    private static synchronized void execute(Runnable callback) {
+        if (delayed == null) {
+            POOL.execute(callback);
+        } else {
+            delayed.add(callback);
+        }
+    }
+
+    private static synchronized int delayedCount() {
+        return delayed.size();
+    }
+
+    private static synchronized List<Runnable> replaceDelayed(List<Runnable> next) {
+        List<Runnable> previous = delayed;
+        delayed = next;
+        return previous;
+    }
+
+    private static void slowCallbacks(Path directory) {
+        try (Whorl first = node(directory.resolve("first"))
+                        .listen("127.0.0.1", 0)
+                        .callbackExecutor(SmallHeapProcess::execute)
+                        .start();
+                Whorl second = node(directory.resolve("second"))
+                        .listen("127.0.0.1", 0)
+                        .contactPoints(first.address())
+                        .start();
+                WhorlClient client = Whorl.builder()
+                        .contactPoints(second.address())
+                        .requestTimeout(TIMEOUT)
+                        .callbackExecutor(SmallHeapProcess::execute)
+                        .connect()) {
+            Bucket<Integer, byte[]> files = first.bucket("files", Codec.int32(), Codec.bytes());
+            Registers<Integer, byte[]> registers = first.registers("registers", Codec.int32(), Codec.bytes());
+            Waits.await("two replicas")
+                    .until(() -> IntStream.range(0, KEYS)
+                            .allMatch(key -> files.holders(key).size() == 2));
+            second.awaitNextMayStop(TIMEOUT);
+            for (int key = 0; key < KEYS; key++) {
+                files.put(key, new byte[VALUE_BYTES]);
+                registers.putIfAbsent(key, new byte[VALUE_BYTES]);
+            }
+            Bucket<Integer, byte[]> remote = client.bucket("files", Codec.int32(), Codec.bytes());
+            flood("get", 700, i -> files.async().get(i % KEYS));
+            flood("get of a client", 700, i -> remote.async().get(i % KEYS));
+
+            flood("get of a register", 700, i -> registers.async().get(i % KEYS));
+            flood("scan", 100, i -> files.async().scan().page());
+            flood("getAll", 400, i -> files.async().getAll(List.of(0, 1)));
+            flood("putAll", 700, i -> files.async().putAll(Map.of(KEYS + i, new byte[VALUE_BYTES])));
+            flood("small get", 40_000, i -> files.async().get(-1));
+        }
+    }
+
+    private static void flood(String name, int calls, IntFunction<CompletableFuture<?>> call) {
+        System.out.println(name);
+        AtomicInteger completed = new AtomicInteger();
+        AtomicInteger rejected = new AtomicInteger();
+        AtomicReference<Throwable> unexpected = new AtomicReference<>();
+        replaceDelayed(new ArrayList<>());
+        for (int i = 0; i < calls; i++) {
+            call.apply(i).whenComplete((result, failure) -> {
+                if (isOverload(failure)) {
+                    rejected.incrementAndGet();
+                } else if (failure != null) {
+                    unexpected.set(failure);
+                }
+                completed.incrementAndGet();
+            });
+        }
+        // A call may need the executor more than once, so the callbacks run in rounds, when all calls wait for them.
+        while (completed.get() < calls) {
+            Waits.await(name).pollDelay(Duration.ZERO).until(() -> completed.get() + delayedCount() >= calls);
+            replaceDelayed(new ArrayList<>()).forEach(Runnable::run);
+        }
+        replaceDelayed(null).forEach(Runnable::run);
+
+        assertThat(unexpected.get()).as(name).isNull();
+        assertThat(rejected.get()).as(name).isBetween(1, calls - 1);
+        call.apply(0).join();
+    }
+
+    private static boolean isOverload(Throwable failure) {
+        return failure != null && (failure instanceof OverloadedException || isOverload(failure.getCause()));
+    }
+
+    private static void manyViews(Path directory) {
+        try (Whorl node = node(directory).start()) {
+            Bucket<Integer, byte[]> files = node.bucket("files", Codec.int32(), Codec.bytes());
+            Bucket<Integer, byte[]> cached = files.cached(1_000, TIMEOUT);
+            IntStream.range(0, 100).forEach(key -> files.put(key, new byte[VALUE_BYTES]));
+            IntStream.range(0, 100).forEach(cached::get);
+            List<View<Integer, byte[]>> views = new ArrayList<>();
+
+            assertThatThrownBy(() -> IntStream.range(0, 10).forEach(i -> views.add(files.view())))
+                    .isInstanceOf(ViewTooLargeException.class)
+                    .hasMessageContaining("other views");
+
+            assertThat(views).isNotEmpty().allMatch(view -> view.asMap().size() == 100);
+            assertThat(cached.async().get(0).join()).isPresent();
+            views.remove(0).close();
+            assertThat(files.view().asMap()).hasSize(100);
+        }
+    }
+}
