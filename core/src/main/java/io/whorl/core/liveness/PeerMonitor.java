@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Judges how well each connected peer serves requests. A node or a client has one monitor, which every kind of request
@@ -45,6 +47,8 @@ public final class PeerMonitor {
 
     /** No request is late any sooner. */
     static final long MIN_LATE_NANOS = 25_000_000L;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
 
     private static final int LATE_LATENCY_FACTOR = 2;
 
@@ -169,7 +173,11 @@ public final class PeerMonitor {
             if (peer.advance(now, ranNanos, isInUse)) {
                 probe(peer, now);
             }
-            hasFallenSilent |= peer.isSilent() && !wasSilent;
+            if (peer.isSilent() && !wasSilent) {
+                LOG.info(
+                        "Node {} has stopped answering requests, and is passed over until it answers again", peer.id());
+                hasFallenSilent = true;
+            }
         }
         for (WatchedPeer peer : all) {
             // A network partition may have cut off the others too. If not, their responses show that the fault is the

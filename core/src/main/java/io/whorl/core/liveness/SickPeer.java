@@ -13,7 +13,7 @@ public record SickPeer(NodeId id, Symptom symptom, long nanos) {
     public enum Symptom {
         /** The peer is connected, but answers no request. */
         SILENT,
-        /** The peer answers again, but has recently sent nothing for half a second or more. */
+        /** The peer answers again, but was silent a moment ago. */
         PAUSED,
         /** The peer answers far more slowly than the others. */
         SLOW

@@ -17,10 +17,7 @@ final class WatchedPeer {
     /** How often an unanswered probe is sent again, and how often a sick peer is sampled. */
     private static final long PROBE_INTERVAL_NANOS = 200_000_000L;
 
-    /** A silence of this length is a stall. It is longer than the usual pauses of a garbage collector. */
-    private static final long STALL_NANOS = 500_000_000L;
-
-    /** A peer that has stalled recently is silent after this time. Its roles are already moving to other nodes. */
+    /** A peer that was silent recently is silent again after this time. Its roles are already moving to other nodes. */
     private static final long RELAPSE_SILENCE_NANOS = 180_000_000L;
 
     /** Shorter delays are avoided, but not reported. */
@@ -110,7 +107,8 @@ final class WatchedPeer {
     }
 
     private void addSample(long nanos) {
-        roundTripNanos = latency == null ? Math.min(nanos, STALL_NANOS) : Math.min(nanos, lastSampleNanos);
+        roundTripNanos =
+                latency == null ? Math.min(nanos, PeerMonitor.SILENCE_NANOS) : Math.min(nanos, lastSampleNanos);
         lastSampleNanos = nanos;
         latency = latency == null
                 ? LatencyEstimate.first(roundTripNanos)
@@ -145,7 +143,7 @@ final class WatchedPeer {
         }
         boolean isLate = probeWaitedNanos >= lateNanos && hasAlternative;
         if (isLate) {
-            boolean isStall = longestSilenceNanos >= STALL_NANOS + roundTripNanos;
+            boolean isStall = longestSilenceNanos >= PeerMonitor.SILENCE_NANOS + roundTripNanos;
             setback = Setback.after(setback, lateProbes == 0, probeWaitedNanos, isStall, now);
         }
         lateProbes = isLate ? lateProbes + 1 : 0;

@@ -50,7 +50,7 @@ public final class SickMembers {
     private static String describe(Symptom symptom) {
         return switch (symptom) {
             case SILENT -> "is connected, but answers no request";
-            case PAUSED -> "has just been paused for half a second or more";
+            case PAUSED -> "has just paused for 0.7 s or more";
             case SLOW -> "answers far more slowly than the other members";
         };
     }
