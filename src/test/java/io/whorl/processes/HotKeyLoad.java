@@ -177,7 +177,7 @@ final class HotKeyLoad implements AutoCloseable {
         }
         String report = "violations " + when + ": " + violations;
         List<String> stalls = cluster.logLines().stream()
-                .filter(line -> line.contains(" has not run for "))
+                .filter(line -> line.contains(" has not run for ") || line.contains(" has stopped answering requests"))
                 .toList();
         if (stalls.isEmpty()) {
             throw new AssertionError(report);
