@@ -96,6 +96,9 @@ public final class ClusterHost implements ClusterLink {
             context.ports().storage().allowJournal();
         }
         ClusterState previous = context.newestState();
+        if (previous != null) {
+            newer.retirement().retired().shareMemoryWith(previous.retirement().retired());
+        }
         // First, so that a caller that finds keys missing also finds their loss in the status.
         losses.onStateChanged(previous, newer);
         for (Shard shard : shards.all()) {

@@ -7,6 +7,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 
 /**
  * The table of retired incarnations, each with the number of the retirement that retired it. Once an incarnation is
@@ -23,14 +25,59 @@ public final class RetiredIncarnations {
     private static final RetiredIncarnations NONE = new RetiredIncarnations(new long[0], new long[0], 0);
     private static final int MIN_RETIREMENT_BYTES = 2 + Long.BYTES;
 
-    private final long[] incarnations; // in ascending unsigned order
-    private final long[] numbers; // the retirement number of each incarnation
     private final long latestNumber;
 
+    /** The entries of this table or of a later one; see {@link #shareMemoryWith}. */
+    private volatile AtomicReference<TableEntries> shared;
+
+    /**
+     * @param incarnations in ascending unsigned order
+     * @param numbers the retirement number of each incarnation
+     */
+    private record TableEntries(long[] incarnations, long[] numbers, long latestNumber) {
+        TableEntries upTo(long number) {
+            if (number >= latestNumber) {
+                return this;
+            }
+            int[] kept = IntStream.range(0, numbers.length)
+                    .filter(i -> numbers[i] <= number)
+                    .toArray();
+            return new TableEntries(
+                    Arrays.stream(kept).mapToLong(i -> incarnations[i]).toArray(),
+                    Arrays.stream(kept).mapToLong(i -> numbers[i]).toArray(),
+                    number);
+        }
+
+        boolean beginsWith(TableEntries earlier) {
+            TableEntries beginning = upTo(earlier.latestNumber);
+            return Arrays.equals(beginning.incarnations, earlier.incarnations)
+                    && Arrays.equals(beginning.numbers, earlier.numbers);
+        }
+    }
+
     private RetiredIncarnations(long[] incarnations, long[] numbers, long latestNumber) {
-        this.incarnations = incarnations;
-        this.numbers = numbers;
+        this.shared = new AtomicReference<>(new TableEntries(incarnations, numbers, latestNumber));
         this.latestNumber = latestNumber;
+    }
+
+    private TableEntries entries() {
+        return shared.get().upTo(latestNumber);
+    }
+
+    /**
+     * Lets this table and its predecessors use the same arrays, if one continues the other. No table's contents change. Every
+     * long-lived dot set would otherwise keep the whole table of its epoch in memory.
+     */
+    public void shareMemoryWith(RetiredIncarnations earlier) {
+        AtomicReference<TableEntries> common = earlier.shared;
+        if (common == shared || this == NONE || earlier == NONE) {
+            return;
+        }
+        TableEntries theirs = common.get();
+        TableEntries own = entries();
+        if (theirs.beginsWith(own) || (own.beginsWith(theirs) && common.compareAndSet(theirs, own))) {
+            shared = common;
+        }
     }
 
     /** Returns the empty table. */
@@ -45,24 +92,25 @@ public final class RetiredIncarnations {
 
     /** Returns the number of retired incarnations. */
     public int size() {
-        return incarnations.length;
+        return entries().incarnations.length;
     }
 
     /** Returns the number of the retirement that retired an incarnation, or 0 if it is not retired. */
     public long retirementOf(long incarnation) {
-        int index = indexOf(incarnation);
-        return index < 0 ? 0 : numbers[index];
+        TableEntries all = shared.get();
+        int index = indexOf(all.incarnations, incarnation);
+        return index < 0 || all.numbers[index] > latestNumber ? 0 : all.numbers[index];
     }
 
     /** Returns true if the incarnation's retirement number is at most {@code asOf}. */
     public boolean isRetired(long incarnation, long asOf) {
-        int index = indexOf(incarnation);
-        return index >= 0 && numbers[index] <= asOf;
+        long number = retirementOf(incarnation);
+        return number != 0 && number <= asOf;
     }
 
     /** Returns true if the table contains a retirement with this number. */
     public boolean hasRetirement(long number) {
-        for (long candidate : numbers) {
+        for (long candidate : entries().numbers) {
             if (candidate == number) {
                 return true;
             }
@@ -82,13 +130,16 @@ public final class RetiredIncarnations {
         }
         TreeSet<Long> added = new TreeSet<>(Long::compareUnsigned);
         for (long incarnation : retired) {
-            if (indexOf(incarnation) < 0) {
+            if (retirementOf(incarnation) == 0) {
                 added.add(incarnation);
             }
         }
         if (added.isEmpty()) {
             return this;
         }
+        TableEntries own = entries();
+        long[] incarnations = own.incarnations;
+        long[] numbers = own.numbers;
         long[] mergedIncarnations = new long[incarnations.length + added.size()];
         long[] mergedNumbers = new long[mergedIncarnations.length];
         int i = 0;
@@ -106,7 +157,7 @@ public final class RetiredIncarnations {
         return new RetiredIncarnations(mergedIncarnations, mergedNumbers, number);
     }
 
-    private int indexOf(long incarnation) {
+    private static int indexOf(long[] incarnations, long incarnation) {
         int low = 0;
         int high = incarnations.length - 1;
         while (low <= high) {
@@ -131,6 +182,9 @@ public final class RetiredIncarnations {
      * </pre>
      */
     public void write(ByteWriter out) {
+        TableEntries own = entries();
+        long[] incarnations = own.incarnations;
+        long[] numbers = own.numbers;
         TreeMap<Long, List<Long>> retirements = new TreeMap<>();
         for (int i = 0; i < incarnations.length; i++) {
             retirements.computeIfAbsent(numbers[i], first -> new ArrayList<>()).add(incarnations[i]);
@@ -194,17 +248,16 @@ public final class RetiredIncarnations {
         return this == other
                 || (other instanceof RetiredIncarnations that
                         && latestNumber == that.latestNumber
-                        && Arrays.equals(incarnations, that.incarnations)
-                        && Arrays.equals(numbers, that.numbers));
+                        && entries().beginsWith(that.entries()));
     }
 
     @Override
     public int hashCode() {
-        return 31 * Arrays.hashCode(incarnations) + Arrays.hashCode(numbers);
+        return Long.hashCode(latestNumber);
     }
 
     @Override
     public String toString() {
-        return incarnations.length + " incarnations retired through " + latestNumber;
+        return size() + " incarnations retired through " + latestNumber;
     }
 }

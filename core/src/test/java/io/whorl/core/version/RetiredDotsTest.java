@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** Compares dot sets that have a retirement mark with plain sets of dots, in a small universe. */
@@ -234,5 +235,21 @@ class RetiredDotsTest {
                         .isFalse();
             }
         }
+    }
+
+    @Test
+    void sharing_memory_changes_no_table_even_if_two_lineages_continue_the_same_one() {
+        Supplier<List<RetiredIncarnations>> tables = () -> {
+            RetiredIncarnations first = RetiredIncarnations.none().with(3, List.of(20L));
+            return List.of(
+                    first, first.with(5, List.of(10L, -1L)), first.with(5, List.of(30L)), first.with(4, List.of(10L)));
+        };
+        List<RetiredIncarnations> sharing = tables.get();
+
+        sharing.forEach(earlier -> sharing.forEach(later -> later.shareMemoryWith(earlier)));
+
+        assertThat(sharing).isEqualTo(tables.get());
+        assertThat(sharing).extracting(RetiredIncarnations::size).containsExactly(1, 3, 2, 2);
+        assertThat(sharing).extracting(one -> one.retirementOf(10)).containsExactly(0L, 5L, 0L, 4L);
     }
 }
