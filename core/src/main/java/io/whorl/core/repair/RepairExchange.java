@@ -144,6 +144,8 @@ final class RepairExchange {
     long peerFingerprint() {
         DotSet seen = marks.peerSeen();
         if (seen.equals(replica.seen())) {
+            hashed = DotSet.empty();
+            hash = 0;
             return local.fingerprint();
         }
         if (!seen.equals(hashed)) {
