@@ -80,7 +80,7 @@ final class SoakWorkload {
         features.put(
                 "async",
                 () -> documents.async().getAll(List.of(key(), key(), key())).join());
-        features.put("scan", () -> documents.scan().from(key()).pageSize(5).page());
+        features.put("scan", () -> documents.scan().pageSize(5).page());
         features.put("eviction", () -> bounded.put(newId(), bytes(20_000)));
         features.put(
                 "expiry",
