@@ -147,7 +147,9 @@ public final class SubtotalClaims {
         }
         claims.remove(claim.counter);
         claim.expiry.cancel();
-        return claim.granted;
+        // A node that has fallen silent since its grant may have deleted the counter without this node.
+        List<NodeId> nodes = shard.slots(add.replicaId(), add.bucket()).slots().writers();
+        return nodes.stream().allMatch(this::canGrant) ? claim.granted : DotSet.empty();
     }
 
     /** Responds to a peer's claim. */

@@ -222,7 +222,7 @@ public final class ReplicaRecovery {
             scheduleStep(recovery);
         } else if (enough) {
             finish(recovery);
-        } else if (recovery.hasWaitedForOtherZones && hasWritesOfZone(recovery)) {
+        } else if (recovery.hasWaitedForOtherZones && hasMajorityOfZone(recovery)) {
             replica.markCaughtUpWithZone();
         }
     }
@@ -273,10 +273,11 @@ public final class ReplicaRecovery {
 
     /** A local write may have been on a bare majority of this node's zone, and in no other zone. */
     private boolean hasWritesOfZone(RecoveryProgress recovery) {
+        return !ZoneSlots.mayHaveLocalWrites(shard.state(), shard.self()) || hasMajorityOfZone(recovery);
+    }
+
+    private boolean hasMajorityOfZone(RecoveryProgress recovery) {
         ClusterState state = shard.state();
-        if (!ZoneSlots.mayHaveLocalWrites(state, shard.self())) {
-            return true;
-        }
         ReplicaId id = recovery.replica.id();
         BucketDefinition bucket = state.bucket(id.bucket()).orElse(recovery.replica.bucket());
         ReplicaSlots slots = ZoneSlots.of(state, bucket, id.partition(), state.zoneOf(shard.self()));

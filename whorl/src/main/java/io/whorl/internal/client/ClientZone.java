@@ -36,10 +36,10 @@ final class ClientZone {
         return state.isPresent() && state.get().zoneOf(member).equals(name);
     }
 
-    /** Returns true if the member has a zone, and that is not the client's. */
+    /** Returns true if both the client and the member have zones, and those differ. */
     boolean isElsewhere(NodeId member) {
         String zone = connections.state().map(state -> state.zoneOf(member)).orElse("");
-        return !zone.isEmpty() && !zone.equals(name);
+        return !name.isEmpty() && !zone.isEmpty() && !zone.equals(name);
     }
 
     /** Moves the members of this zone to the front of the list. */

@@ -129,10 +129,10 @@ final class RemoteGateway implements Gateway {
         }
         Ring ring = state.get().ring();
         int partition = request.partition(bucket, ring);
-        List<NodeId> nearFirst = connections
+        List<NodeId> replicaNodes = connections
                 .zone()
                 .preferred(ring.primaries(partition, bucket.options().replicas()), options.isLocal());
-        List<NodeId> replicaNodes = connections.byHealth(nearFirst, partition);
+        // The controller does not change with the members' health, or it would not notice a lasting overload.
         AdmissionController admission = connections.admissionOf(replicaNodes);
         Callback<R> caller = callback.isAwaited() ? callback : heapLimit.tryReserve(request.bytes(), callback);
         if (caller == null) {
@@ -162,7 +162,7 @@ final class RemoteGateway implements Gateway {
             BucketDefinition bucket,
             int partition,
             CoordinatorOptions options,
-            List<NodeId> replicaNodes,
+            List<NodeId> preferred,
             SentRequest<R> callback,
             boolean mayReadReplicas) {
         DataCall<R> call =
@@ -174,6 +174,7 @@ final class RemoteGateway implements Gateway {
                 return;
             }
         }
+        List<NodeId> replicaNodes = connections.byHealth(preferred, partition);
         Optional<Predicate<R>> isPartial = call.partialResultTest();
         if (isPartial.isPresent()) {
             List<NodeId> connected =

@@ -198,6 +198,16 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         return resultMapper == FOR_PRESENCE;
     }
 
+    /** Returns true if {@link #readZone} has started this read. */
+    private boolean isZoneRead() {
+        return resultMapper != FOR_CALLER && resultMapper != FOR_PRESENCE && resultMapper != FOR_WRITE;
+    }
+
+    /** The responses of a zone read count toward a quorum of all zones, so its replicas must have caught up with all. */
+    private boolean needsOnlyOwnZone() {
+        return params.isLocal() && !isZoneRead();
+    }
+
     private void run() {
         plan();
         if (candidates.size() < tally.required()) {
@@ -403,7 +413,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
                 params.remainingNanos(shard),
                 isPresenceOnly(),
                 HandoverCheck.isConfirmed(handover),
-                params.isLocal());
+                needsOnlyOwnZone());
         SendResult result = shard.send(node, read);
         overloaded |= result == SendResult.FULL;
         return result == SendResult.SENT;
@@ -428,7 +438,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         } else if (localReplica.isEmpty()) {
             lastRejection = "this node's replica is not complete";
             replace(self);
-        } else if (params.strict() && !localReplica.get().servesStrictReads(params.isLocal())) {
+        } else if (params.strict() && !localReplica.get().servesStrictReads(needsOnlyOwnZone())) {
             lastRejection = localReplica.get().unhealthyReason();
             catchingUp = self;
             replace(self);
@@ -481,7 +491,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
     private void onStopped(NodeId node, String reason) {
         postpone(node, reason);
         // The responses of a zone read count toward a quorum of all zones, about which the check says nothing.
-        if (resultMapper == FOR_CALLER || resultMapper == FOR_PRESENCE || resultMapper == FOR_WRITE) {
+        if (!isZoneRead()) {
             handover = HandoverCheck.forRead(shard, params, handover, this::restart);
         }
         askNext();
@@ -571,6 +581,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
     private boolean isShortageTemporary() {
         return overloaded
                 || (catchingUp != null
+                        && !isZoneRead()
                         && CatchUpForecast.isWorthWaiting(
                                 shard, params, catchingUp, OverloadBackoff.nextDelay(backoffNanos)));
     }

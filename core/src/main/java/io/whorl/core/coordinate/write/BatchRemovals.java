@@ -13,7 +13,7 @@ import java.util.Optional;
 final class BatchRemovals implements Callback<WriteResult> {
 
     private final Callback<WriteResult> caller;
-    private final WriteResult result;
+    private WriteResult result;
 
     /** The removals that have not succeeded yet. */
     private int remaining;
@@ -39,6 +39,7 @@ final class BatchRemovals implements Callback<WriteResult> {
 
     @Override
     public void onSuccess(WriteResult removal) {
+        result = new WriteResult(result.history().join(removal.history()), result.timestamp());
         if (--remaining == 0) {
             caller.onSuccess(result);
         }

@@ -44,6 +44,10 @@ final class Removal extends WriteStep {
     private final RemovalTarget target;
     private final Dot previousDot;
     private final boolean continuesDelete;
+
+    /** The result of a batch stands for several keys, so it names only the batch's own dots. */
+    private final boolean isOfBatch;
+
     private final ReplicaReports reports = new ReplicaReports();
 
     /** The result of all steps of the write that have been stored so far. */
@@ -62,6 +66,7 @@ final class Removal extends WriteStep {
             Callback<WriteResult> callback) {
         super(previous.shard, replica, params, previous.replication.next(params, callback));
         this.continuesDelete = continuesDelete;
+        this.isOfBatch = previous instanceof BatchPut || (previous instanceof Removal removal && removal.isOfBatch);
         this.target = target;
         this.previousDot = previousDot;
         this.result = previousResult;
@@ -124,7 +129,8 @@ final class Removal extends WriteStep {
 
     @Override
     public void committed() {
-        result = new WriteResult(result.history().join(written.history()), result.timestamp());
+        result = new WriteResult(
+                result.history().join(isOfBatch ? DotSet.of(written.dot()) : written.history()), result.timestamp());
         RecordExcerpt excerpt = new RecordExcerpt(written.excerpt().record().join(target.successor()), DotSet.empty());
         replicate(
                 new RecordPayload(

@@ -182,6 +182,27 @@ class CrossZoneWritesTest {
         assertThat(total()).isOne();
     }
 
+    @Test
+    void a_replica_that_has_caught_up_only_with_its_zone_does_not_count_for_a_read_of_all_zones() {
+        start();
+        crossings(add(first, 5));
+        world.run(5_000);
+        first.storage.holdsSyncs = true;
+        crossings(add(first, 1));
+        world.loses = sent -> sent.to() == first && (carriesWrites(sent) || sent.is(RepairMessage.class));
+        first.crash();
+        first.start();
+        world.run(5_000);
+        world.sent.clear();
+
+        assertThat(await(add(first, 1)).failure).isNull();
+
+        assertThat(world.sent)
+                .as("reads in place of the restarted replica")
+                .filteredOn(sent -> sent.is(ReplicaMessage.ReadResponse.class) && sent.from() != first)
+                .isNotEmpty();
+    }
+
     private WorldNode relayTarget() {
         return world.sent.stream()
                 .filter(sent -> sent.is(CrossZoneForward.class))

@@ -142,7 +142,9 @@ public final class ReplacementCheck {
         for (boolean grows = true; grows && !explained.get(write.number); ) {
             int before = explained.cardinality();
             for (WriteEvent event : key.events) {
-                if (explained.get(event.request.events.get(0).number)) {
+                // A removal is explained by its write. A batch that was written again has a value of its own.
+                if (explained.get(event.request.events.get(0).number)
+                        || (!event.isRemoval() && explained.get(event.number))) {
                     explained.or(event.seen);
                 }
             }
