@@ -179,9 +179,21 @@ public final class MemberConnections implements Transport.Sink {
         return clocks.containsKey(member);
     }
 
-    /** Returns the members that a request prefers, with the sick ones last if the first one is sick. */
-    List<NodeId> byHealth(List<NodeId> preferred, int partition) {
-        if (preferred.isEmpty() || (isConnected(preferred.get(0)) && !monitor.isAvoided(preferred.get(0), partition))) {
+    /**
+     * Returns the members that a request prefers, with the sick ones last if the first one is sick.
+     *
+     * @param isOverload true if this client's own load may be what makes that member slow. Moving the load from one member to
+     *     the next would only add conflicts, so the request then avoids only a member that has stalled
+     */
+    List<NodeId> byHealth(List<NodeId> preferred, int partition, boolean isOverload) {
+        if (preferred.isEmpty()) {
+            return preferred;
+        }
+        NodeId first = preferred.get(0);
+        boolean isAvoided = isOverload
+                ? monitor.isStalling(first) || monitor.silenceNanos(first) > 0
+                : monitor.isAvoided(first, partition);
+        if (isConnected(first) && !isAvoided) {
             return preferred;
         }
         List<NodeId> sorted = new ArrayList<>(preferred);

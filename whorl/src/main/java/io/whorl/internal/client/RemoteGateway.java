@@ -174,7 +174,7 @@ final class RemoteGateway implements Gateway {
                 return;
             }
         }
-        List<NodeId> replicaNodes = connections.byHealth(preferred, partition);
+        List<NodeId> replicaNodes = connections.byHealth(preferred, partition, !mayReadReplicas);
         Optional<Predicate<R>> isPartial = call.partialResultTest();
         if (isPartial.isPresent()) {
             List<NodeId> connected =
