@@ -21,6 +21,8 @@ final class CallAdmission {
     private static final AdmissionLimits LIMITS =
             new AdmissionLimits(16, 1_024, 8_192, 64L << 20, 65_536, 100_000_000L, 100_000_000L);
 
+    private static final int MIN_FLOOD_REQUESTS = 64;
+
     private final Lane timer;
     private final PlantedBugs bugs;
     private final Map<NodeId, AdmissionController> controllers = new ConcurrentHashMap<>();
@@ -34,6 +36,12 @@ final class CallAdmission {
     AdmissionController of(NodeId member) {
         AdmissionController controller = controllers.get(member);
         return controller != null ? controller : controllers.computeIfAbsent(member, this::newController);
+    }
+
+    /** Returns true if so many requests are in flight to the member that a late response is probably queued behind them. */
+    boolean isFlooding(NodeId member) {
+        AdmissionController controller = controllers.get(member);
+        return controller != null && controller.inFlight() > MIN_FLOOD_REQUESTS;
     }
 
     private AdmissionController newController(NodeId member) {

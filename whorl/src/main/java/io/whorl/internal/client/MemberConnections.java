@@ -180,20 +180,24 @@ public final class MemberConnections implements Transport.Sink {
     }
 
     /**
-     * Returns the members that a request prefers, with the sick ones last if the first one is sick.
+     * Returns true if a request should prefer another member. In a flood, this client's own load may be what makes the member
+     * slow. Moving that load from one member to the next would reorder its writes, so it avoids only a member that has stalled.
      *
-     * @param isOverload true if this client's own load may be what makes that member slow. Moving the load from one member to
-     *     the next would only add conflicts, so the request then avoids only a member that has stalled
+     * @param hasQueued true if the request had to wait for admission
      */
-    List<NodeId> byHealth(List<NodeId> preferred, int partition, boolean isOverload) {
-        if (preferred.isEmpty()) {
-            return preferred;
+    boolean isAvoided(NodeId member, int partition, boolean hasQueued) {
+        if (!monitor.isAvoided(member, partition)) {
+            return false;
         }
-        NodeId first = preferred.get(0);
-        boolean isAvoided = isOverload
-                ? monitor.isStalling(first) || monitor.silenceNanos(first) > 0
-                : monitor.isAvoided(first, partition);
-        if (isConnected(first) && !isAvoided) {
+        return monitor.isStalling(member)
+                || monitor.silenceNanos(member) > 0
+                || !(hasQueued || admission.isFlooding(member));
+    }
+
+    /** Returns the members that a request prefers, with the sick ones last if the first one {@linkplain #isAvoided is avoided}. */
+    List<NodeId> byHealth(List<NodeId> preferred, int partition, boolean hasQueued) {
+        if (preferred.isEmpty()
+                || (isConnected(preferred.get(0)) && !isAvoided(preferred.get(0), partition, hasQueued))) {
             return preferred;
         }
         List<NodeId> sorted = new ArrayList<>(preferred);
@@ -430,8 +434,8 @@ public final class MemberConnections implements Transport.Sink {
     }
 
     /** Returns true if the member can be asked for its own replica now. */
-    boolean servesReplicaReads(NodeId member, int partition) {
-        return replicaReaders.contains(member) && isConnected(member) && !monitor.isAvoided(member, partition);
+    boolean servesReplicaReads(NodeId member) {
+        return replicaReaders.contains(member) && isConnected(member) && !isUnresponsive(member);
     }
 
     boolean supportsLocalRequests(NodeId member) {

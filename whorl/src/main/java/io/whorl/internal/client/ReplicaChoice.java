@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Predicate;
 
 /** Chooses the replica nodes that a client reads itself, in one cluster state. Thread-safe. */
 final class ReplicaChoice {
@@ -28,11 +29,6 @@ final class ReplicaChoice {
      * @param near how many of the nodes, from the first, are in the client's zone
      */
     private record Readers(List<NodeId> nodes, int quorum, int near) {}
-
-    /** Decides whether a member can be asked for its replica of a partition. */
-    interface MemberFilter {
-        boolean test(NodeId member, int partition);
-    }
 
     /** @param zone the zone of the client; {@code ""} for none */
     ReplicaChoice(ClusterState state, String zone) {
@@ -55,7 +51,7 @@ final class ReplicaChoice {
      *
      * @param quorum the request's R; 0 for the bucket's, or {@link ReplicaSlots#LOCAL_QUORUM}
      */
-    NodeId[] choose(BucketDefinition bucket, int partition, int quorum, MemberFilter isUsable) {
+    NodeId[] choose(BucketDefinition bucket, int partition, int quorum, Predicate<NodeId> isUsable) {
         Readers readers = readers(bucket.number(), partition);
         // A client with a zone leaves other zones to a near coordinator, which knows how long each of them takes.
         int eligible = zone.isEmpty() ? readers.nodes.size() : readers.near;
@@ -68,7 +64,7 @@ final class ReplicaChoice {
         NodeId[] chosen = new NodeId[required];
         int count = 0;
         for (int i = 0; i < eligible && count < required; i++) {
-            if (isUsable.test(readers.nodes.get(i), partition)) {
+            if (isUsable.test(readers.nodes.get(i))) {
                 chosen[count++] = readers.nodes.get(i);
             }
         }

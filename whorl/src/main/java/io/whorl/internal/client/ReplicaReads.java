@@ -6,12 +6,13 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.call.DataCall.ReadCall;
+import java.util.function.Predicate;
 
 /** Starts a client's gets as a {@link ReplicaRead} where that is possible. Thread-safe. */
 final class ReplicaReads {
 
     private final MemberConnections connections;
-    private final ReplicaChoice.MemberFilter isUsable;
+    private final Predicate<NodeId> isUsable;
     private volatile ReplicaChoice choice;
 
     ReplicaReads(MemberConnections connections) {
@@ -31,11 +32,21 @@ final class ReplicaReads {
         }
         ReplicaChoice current = currentChoice();
         NodeId[] nodes = current.choose(bucket, partition, read.options().quorum(), isUsable);
-        if (nodes == null) {
+        if (nodes == null || isAnyAvoided(nodes, partition)) {
             return false;
         }
         new ReplicaRead(connections, bucket, read, current, nodes, callback, listener).start();
         return true;
+    }
+
+    /** While one of the nodes is sick, gets go to a healthy coordinator. */
+    private boolean isAnyAvoided(NodeId[] nodes, int partition) {
+        for (NodeId node : nodes) {
+            if (connections.isAvoided(node, partition, false)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private ReplicaChoice currentChoice() {

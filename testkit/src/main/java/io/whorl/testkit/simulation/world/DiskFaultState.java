@@ -7,6 +7,7 @@ public final class DiskFaultState {
     private long hangsUntil;
     private long meanTaskNanos;
     private long syncsHeldUntil;
+    private boolean mayStall = true;
     private boolean failsNextStep;
     private boolean failsNextSync;
 
@@ -36,6 +37,11 @@ public final class DiskFaultState {
         syncsHeldUntil = time;
     }
 
+    /** Ends the occasional stalls of syncs that a disk has without any fault. */
+    public void preventStalls() {
+        mayStall = false;
+    }
+
     /** Makes the next read or batch fail with an I/O error. */
     public void failNextStep() {
         failsNextStep = true;
@@ -48,6 +54,10 @@ public final class DiskFaultState {
 
     boolean isSlow(long now) {
         return now < slowUntil;
+    }
+
+    boolean mayStall() {
+        return mayStall;
     }
 
     long hangsUntil() {

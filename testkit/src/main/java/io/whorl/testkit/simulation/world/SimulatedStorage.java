@@ -173,7 +173,9 @@ public final class SimulatedStorage implements StorageEngine {
         if (disk.faults().isSlow(kernel.now())) {
             return random.between(MAX_STALL_NANOS, MAX_SLOW_DISK_SYNC_NANOS);
         }
-        return random.between(MIN_SYNC_NANOS, random.chance(STALL_PROBABILITY) ? MAX_STALL_NANOS : MAX_SYNC_NANOS);
+        return random.between(
+                MIN_SYNC_NANOS,
+                random.chance(STALL_PROBABILITY) && disk.faults().mayStall() ? MAX_STALL_NANOS : MAX_SYNC_NANOS);
     }
 
     private StorageException error(String operation) {

@@ -93,6 +93,8 @@ public final class SickScenario implements Scenario {
                 .without(EnumSet.allOf(FaultClass.class))
                 .options(config -> config.with(NodeOptions.PARTITIONS, PARTITIONS))
                 .start();
+        // A stalled sync would make a second node sick.
+        cluster.hosts().forEach(host -> host.disk().faults().preventStalls());
         Machine machine = world.newMachine();
         callers = List.of(
                 new CallerProcess("node 0", cluster.platform(0), cluster.node(0)),
