@@ -15,8 +15,9 @@ import java.util.function.LongSupplier;
  *   <li><em>Requests</em>, with their results and callbacks, get at most a quarter too. A sixteenth is reserved for them.
  * </ul>
  *
- * <p>As the share of the requests fills up, reads of large values wait at 1/2, large results are discarded at 3/4, and
- * large requests are rejected at 7/8. A callback can therefore still write what it has read, and a lock can be renewed.
+ * <p>As the share of the requests fills up, reads of large values wait at 1/2, new updates are rejected at 5/8, large
+ * results are discarded at 3/4, and large requests are rejected at 7/8. A callback can therefore still write what it has
+ * read. Small requests for registers may exceed the share by 1/8, so that a lock can be renewed.
  * A check and the following charge are separate steps, so each thread can exceed a limit by one request.
  */
 public final class MemoryAccount {
@@ -64,6 +65,16 @@ public final class MemoryAccount {
     /** Returns true if there is memory for an asynchronous request whose keys and values take this size. */
     public boolean admitsRequest(long bytes) {
         return fits(bytes, bytes <= SMALL_BYTES ? 8 : 7);
+    }
+
+    /** Like {@link #admitsRequest(long)}, for a request that may renew a lock if it is for a register. */
+    public boolean admitsRequest(long bytes, boolean isForRegister) {
+        return isForRegister && bytes <= SMALL_BYTES ? fits(bytes, 9) : admitsRequest(bytes);
+    }
+
+    /** Returns true if a call of several requests may begin. Waiting calls leave room for the requests of running ones. */
+    public boolean admitsCall(long bytes) {
+        return fits(bytes, 5);
     }
 
     /** Returns true if the result of a read may wait for its receiver. */

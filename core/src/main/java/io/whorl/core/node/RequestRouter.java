@@ -166,7 +166,8 @@ final class RequestRouter {
         }
         int partition = request.partition(bucket, state.ring());
         Shard shard = shards.owning(partition);
-        if (!callback.isAwaited() && !memory.admitsRequest(request.bytes())) {
+        if (!callback.isAwaited()
+                && !memory.admitsRequest(request.bytes(), bucket.options().linearizable())) {
             shard.inbox.admission.queue().recordRejection();
             counted.onFailure(RequestFailures.noMemory(memory));
             return;

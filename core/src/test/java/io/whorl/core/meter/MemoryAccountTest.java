@@ -13,6 +13,16 @@ class MemoryAccountTest {
     private final MemoryAccount account = new MemoryAccount(160 * MIB, () -> storeBytes);
 
     @Test
+    void waiting_calls_leave_room_for_the_requests_of_the_running_one() {
+        while (account.admitsCall(MemoryAccount.REQUEST_BYTES)) {
+            account.charge(MemoryAccount.REQUEST_BYTES);
+        }
+
+        assertThat(account.admitsResult(MIB)).isTrue();
+        assertThat(account.admitsRequest(MIB)).isTrue();
+    }
+
+    @Test
     void each_use_gets_what_the_others_leave_of_three_quarters_of_the_heap() {
         storeBytes = 30 * MIB;
         account.addViewBytes(60 * MIB);

@@ -4,6 +4,9 @@ import io.whorl.core.meter.MemoryAccount;
 
 /** What one view has charged to the account of its node or client, and its bound. Thread-safe. */
 final class ViewCharge {
+    /** The size to which a view may grow however large the others are. */
+    private static final long MIN_BYTES = 1 << 20;
+
     private final MemoryAccount memory;
     private final long maxBytes;
     private final boolean isExplicit;
@@ -19,7 +22,11 @@ final class ViewCharge {
 
     /** Returns the size to which the view may grow now. */
     synchronized long maxBytes() {
-        return isExplicit ? maxBytes : Math.min(maxBytes, bytes + Math.max(0, memory.bytesLeftForViews()));
+        if (isExplicit) {
+            return maxBytes;
+        }
+        long available = bytes + Math.max(0, memory.bytesLeftForViews());
+        return Math.min(maxBytes, Math.max(MIN_BYTES, available));
     }
 
     /** Returns true if other users of the account have lowered the bound to the given value. */

@@ -26,8 +26,8 @@ final class AsyncHeapLimit {
      *
      * @param size the size of the request's key and value in bytes
      */
-    <R> Callback<R> tryReserve(long size, Callback<R> caller) {
-        if (!memory.admitsRequest(COPIES * size)) {
+    <R> Callback<R> tryReserve(long size, boolean isForRegister, Callback<R> caller) {
+        if (!memory.admitsRequest(COPIES * size, isForRegister)) {
             return null;
         }
         long bytes = MemoryAccount.REQUEST_BYTES + COPIES * size;

@@ -134,7 +134,9 @@ final class RemoteGateway implements Gateway {
                 .preferred(ring.primaries(partition, bucket.options().replicas()), options.isLocal());
         // The controller does not change with the members' health, or it would not notice a lasting overload.
         AdmissionController admission = connections.admissionOf(replicaNodes);
-        Callback<R> caller = callback.isAwaited() ? callback : heapLimit.tryReserve(request.bytes(), callback);
+        Callback<R> caller = callback.isAwaited()
+                ? callback
+                : heapLimit.tryReserve(request.bytes(), bucket.options().linearizable(), callback);
         if (caller == null) {
             if (admission != null) {
                 admission.queue().recordRejection();

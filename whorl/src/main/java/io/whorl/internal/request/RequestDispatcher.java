@@ -126,7 +126,7 @@ public final class RequestDispatcher {
      * @throws io.whorl.api.OverloadedException if there is no memory for the call
      */
     public void chargeCall(long bytes) {
-        if (!memory().admitsRequest(bytes)) {
+        if (!memory().admitsCall(bytes)) {
             throw FailureTranslator.exception(RequestFailures.noMemory(memory()));
         }
         memory().charge(bytes);

@@ -28,12 +28,20 @@ class AsyncHeapLimitTest {
 
     private List<Callback<String>> reserveAll(long size) {
         List<Callback<String>> accepted = new ArrayList<>();
-        for (Callback<String> next = limit.tryReserve(size, caller);
+        for (Callback<String> next = limit.tryReserve(size, false, caller);
                 next != null;
-                next = limit.tryReserve(size, caller)) {
+                next = limit.tryReserve(size, false, caller)) {
             accepted.add(next);
         }
         return accepted;
+    }
+
+    @Test
+    void a_flood_leaves_room_to_renew_a_lock() {
+        reserveAll(10);
+
+        assertThat(limit.tryReserve(200, true, caller)).isNotNull();
+        assertThat(limit.tryReserve(4_000, true, caller)).isNull();
     }
 
     @Test
