@@ -82,9 +82,12 @@ enum FileDamage {
                 .toList();
     }
 
-    /** Asserts that a directory has neither a damaged table file nor a database that was set aside. */
+    /** Asserts that a directory has neither a damaged table file nor a database that was set aside and may be deleted. */
     static void assertGone(Path directory) {
-        assertThat(files(directory, "damaged-.*|DAMAGED|REPAIR.*")).isEmpty();
+        assertThat(files(directory, "DAMAGED|REPAIR.*")).isEmpty();
+        assertThat(files(directory, "damaged-.*"))
+                .allSatisfy(
+                        kept -> assertThat(kept.resolve("rocks/HANDING-OVER")).exists());
         for (Path table : files(directory, ".*sst")) {
             try (Options options = new Options();
                     SstFileReader reader = new SstFileReader(options)) {

@@ -3,11 +3,17 @@ package io.whorl.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
 import io.whorl.api.StartFailedException;
+import io.whorl.api.WriteOptions;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.WriteBatch;
 import io.whorl.internal.HostOptions;
+import io.whorl.internal.host.NodeEnvironment;
 import io.whorl.storage.RocksOptions;
 import io.whorl.storage.RocksStorageEngine;
 import io.whorl.storage.directory.DamageMarker;
@@ -17,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -65,6 +72,8 @@ class SelfReplacementTest {
 
     @Test
     void a_node_with_a_last_copy_is_not_replaced() throws IOException {
+        cluster.eventually(
+                "the note", () -> assertThat(directory.resolve("rocks/REJOIN")).isNotEmptyFile());
         byte[] outdatedNote = Files.readAllBytes(directory.resolve("rocks/REJOIN"));
         cluster.eventually(
                 "the bucket",
@@ -115,11 +124,97 @@ class SelfReplacementTest {
         assertOriginalReturns(); // because the start finds no damage
     }
 
+    @Test
+    void a_database_that_still_opens_passes_its_writes_on() throws IOException {
+        cluster.eventually("the bucket", () -> notes().get(1));
+        cluster.awaitHealthy();
+        cluster.stop(1);
+        cluster.stop(2);
+        notes().with(WriteOptions.quorum(1)).put(1, 42);
+        cluster.stop(0);
+        damageUnusedTable();
+
+        IntStream.of(1, 2, 0).forEach(cluster::start);
+        awaitReplaced();
+
+        assertThat(notes().get(1)).contains(42);
+        assertThat(FileDamage.files(directory, "damaged-.*")).isEmpty();
+    }
+
+    @Test
+    void a_database_that_was_not_handed_over_is_kept_and_a_late_admission_is_repeated() throws IOException {
+        cluster.stop(0);
+        damageUnusedTable();
+        Files.createFile(directory.resolve("rocks/HANDING-OVER"));
+        // The deletion of this database shows that the node has considered the other one too.
+        Path older = Files.createDirectories(directory.resolve("damaged-0/rocks"));
+        Files.copy(directory.resolve("rocks/REJOIN"), older.resolve("REJOIN"));
+        cluster.start(0);
+        awaitReplaced();
+
+        cluster.stop(0);
+        new SetAsideDatabases(new DataDirectory(directory)).putBack();
+        Files.createFile(directory.resolve("rocks/NOT-ADMITTED"));
+        cluster.start(0);
+        awaitReplaced();
+
+        assertThat(directory.resolve("damaged-1/rocks/CURRENT")).exists();
+    }
+
+    @Test
+    void a_failed_or_killed_attempt_falls_back_to_the_database() throws IOException {
+        IntStream.range(0, DiskCluster.FOUNDERS).forEach(cluster::stop);
+        damageUnusedTable();
+        Files.createFile(directory.resolve("rocks/HANDED-OVER"));
+
+        assertThatThrownBy(() -> NodeEnvironment.production()
+                        .open(
+                                cluster.config(0),
+                                name -> {
+                                    if (name.equals("lane")) {
+                                        throw new IllegalStateException("no threads");
+                                    }
+                                    return Thread::new;
+                                },
+                                failure -> {}))
+                .hasMessage("no threads");
+        assertThat(FileDamage.files(directory, "damaged-.*")).isEmpty();
+
+        Files.delete(directory.resolve("rocks/NOT-ADMITTED"));
+        new SetAsideDatabases(new DataDirectory(directory)).setAside();
+        RocksStorageEngine.open(directory, RocksOptions.defaults()).close();
+        cluster.start(0);
+        assertThat(cluster.node(0).nodeId()).isEqualTo(originalId);
+    }
+
+    private Bucket<Integer, Integer> notes() {
+        return cluster.node(0).bucket("notes", Codec.int32(), Codec.int32());
+    }
+
+    /** Adds a table file that is beyond repair, and that the node has no reason to read. */
+    private void damageUnusedTable() throws IOException {
+        SplittableRandom random = new SplittableRandom(2);
+        try (RocksStorageEngine engine = RocksStorageEngine.open(directory, RocksOptions.defaults())) {
+            for (byte i = 0; i < 10; i++) {
+                byte[] value = new byte[100_000];
+                random.nextBytes(value);
+                engine.apply(new WriteBatch().put(Space.RECORDS, new byte[] {127, i}, value));
+            }
+        }
+        RocksStorageEngine.open(directory, RocksOptions.defaults()).close();
+        Path table = FileDamage.files(directory, ".*sst").stream()
+                .max(Comparator.comparingLong(file -> file.toFile().length()))
+                .orElseThrow();
+        FileDamage.OVERWRITTEN.inflict(table, Files.size(table) - 250_000);
+        new DamageMarker(table.getParent()).write(table.getFileName().toString(), "a test");
+    }
+
     private void awaitReplaced() {
+        cluster.eventually(
+                "a new id", () -> assertThat(cluster.node(0).nodeId()).isNotEqualTo(originalId));
         cluster.awaitHealthy();
         cluster.eventually("the deletion", () -> FileDamage.assertGone(directory));
         cluster.eventually("three copies", load::assertFullyReplicated);
-        assertThat(cluster.node(0).nodeId()).isNotEqualTo(originalId);
         load.verify(0);
     }
 

@@ -43,6 +43,10 @@ public record NodeResources(
     public void close() {
         transport.ifPresent(open -> closeLogged("the transport", open::close));
         closeLogged("the lanes", lanes::close);
+        closeStorage(storage, replacement);
+    }
+
+    static void closeStorage(StorageEngine storage, Optional<SelfReplacement> replacement) {
         closeLogged("the storage", () -> replacement.ifPresentOrElse(own -> own.close(storage), storage::close));
     }
 

@@ -68,7 +68,7 @@ final class ProductionEnvironment implements NodeEnvironment {
         try {
             transport = awaitTransport(network);
         } catch (Throwable e) {
-            storage.close();
+            NodeResources.closeStorage(storage, replacement);
             throw e;
         }
         try {
@@ -76,8 +76,10 @@ final class ProductionEnvironment implements NodeEnvironment {
             return new NodeResources(lanes, transport.map(Transport.class::cast), storage, replacement);
         } catch (Throwable e) {
             // For example, the system cannot create any more threads.
-            try (storage) {
+            try {
                 transport.ifPresent(Transport::close);
+            } finally {
+                NodeResources.closeStorage(storage, replacement);
             }
             throw e;
         }

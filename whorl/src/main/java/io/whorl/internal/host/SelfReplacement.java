@@ -6,17 +6,16 @@ import io.whorl.core.membership.LastCopyCheck;
 import io.whorl.core.membership.MembershipStore;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.state.ClusterState;
-import io.whorl.core.version.ByteWriter;
 import io.whorl.internal.HostOptions;
 import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DataDirectory;
-import io.whorl.storage.directory.SealedFile;
 import io.whorl.storage.directory.SetAsideDatabases;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,15 +32,12 @@ import org.slf4j.LoggerFactory;
  * <p>Such a member may have lost votes and promises, so it must not continue under its identity. It sets the database
  * aside, and asks to join like any node with an empty directory. The cluster agrees only if the other members have all
  * data ({@link LastCopyCheck}). A node that ends before it is admitted puts the database back.
+ *
+ * <p>That check counts replicas, and does not know what they lack. A database that still opens is therefore used until
+ * the peers have its writes. If the node fails before that, the database is replaced but never deleted.
  */
 public final class SelfReplacement {
     private static final Logger LOG = LoggerFactory.getLogger(SelfReplacement.class);
-
-    /**
-     * Makes the next start use a damaged database that still opens. The cluster may need this member, for example to
-     * replace another one first.
-     */
-    private static final String NOT_ADMITTED = "NOT-ADMITTED";
 
     private final Config config;
     private final Path directory;
@@ -53,6 +49,7 @@ public final class SelfReplacement {
 
     private Optional<RejoinNote> storedNote = Optional.empty();
     private ClusterState notedState;
+    private boolean wasNotAdmitted;
 
     SelfReplacement(Config config, Path directory) {
         DataDirectory data = new DataDirectory(directory.toAbsolutePath().normalize());
@@ -95,10 +92,19 @@ public final class SelfReplacement {
             putBack();
             return open(address);
         }
-        boolean wasNotAdmitted = database.resolve(NOT_ADMITTED).toFile().delete();
+        wasNotAdmitted = ReplacementMarker.NOT_ADMITTED.delete(database);
         Optional<StorageException> damage = damage();
         Optional<RejoinNote> note = damage.flatMap(any -> ownNote(address));
-        if (note.isEmpty() || wasNotAdmitted) {
+        boolean hasTriedHandOver =
+                ReplacementMarker.HANDING_OVER.isIn(database) || ReplacementMarker.HANDED_OVER.isIn(database);
+        if (note.isEmpty() || wasNotAdmitted || !hasTriedHandOver) {
+            ReplacementMarker.HANDED_OVER.delete(database);
+            if (damage.isPresent()) {
+                // Written in advance, because the damage may end this incarnation at any point.
+                ReplacementMarker.HANDING_OVER.write(database);
+            } else {
+                ReplacementMarker.HANDING_OVER.delete(database);
+            }
             storedNote = RejoinNote.read(database);
             return engine;
         }
@@ -124,8 +130,22 @@ public final class SelfReplacement {
                 "The damaged database is set aside as {}, and this node asks to be rebuilt from the other members. The damage: {}",
                 setAside.latest().orElseThrow(),
                 damage.getMessage());
+        setAside.latest()
+                .filter(ReplacementMarker.HANDING_OVER::isIn)
+                .ifPresent(kept -> LOG.warn(
+                        "{} may have writes that no other member has, so it is kept. Delete it when you do not need it",
+                        kept.getParent()));
         rejoining = Optional.of(note);
-        return openEngine();
+        try {
+            return openEngine();
+        } catch (Throwable e) {
+            try {
+                putBack();
+            } catch (RuntimeException second) {
+                e.addSuppressed(second);
+            }
+            throw e;
+        }
     }
 
     private StorageEngine openEngine() {
@@ -155,9 +175,28 @@ public final class SelfReplacement {
                                         + " cannot be repaired. Check the disk. When the node starts again with the same directory and address, it is rebuilt from the other members"));
     }
 
+    /**
+     * Lets the next start replace the database.
+     *
+     * @param isComplete whether the peers have all of its writes
+     */
+    public void endHandOver(boolean isComplete) {
+        if (isComplete) {
+            ReplacementMarker.HANDED_OVER.write(database);
+            ReplacementMarker.HANDING_OVER.delete(database);
+        } else {
+            ReplacementMarker.HANDING_OVER.write(database);
+        }
+    }
+
+    /** Makes the next start continue to pass the writes on, because the database still works. */
+    public void suspendHandOver() {
+        ReplacementMarker.HANDING_OVER.delete(database);
+    }
+
     /** Keeps the {@link RejoinNote} up to date. Returns true if there is one. Callable on any thread. */
     public synchronized boolean note(ClusterState state, NodeId self) {
-        if (state != notedState) {
+        if (state != notedState && !isRemovedByOwnAttempt(state, self)) {
             Optional<RejoinNote> note = RejoinNote.of(state, self);
             if (note.equals(storedNote)
                     || (note.isPresent() ? note.get().write(database) : RejoinNote.delete(database))) {
@@ -168,6 +207,14 @@ public final class SelfReplacement {
         return storedNote.isPresent();
     }
 
+    /** The cluster may admit a replacement just after that has given up. The next start must then try again. */
+    private boolean isRemovedByOwnAttempt(ClusterState state, NodeId self) {
+        return wasNotAdmitted
+                && state.member(self)
+                        .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
+                        .isEmpty();
+    }
+
     /** Returns true if files of a damaged database still take space. */
     public boolean hasDamagedFiles() {
         return !setAside.isEmpty();
@@ -176,9 +223,10 @@ public final class SelfReplacement {
     /** Gives up the damaged databases of a cluster that does not need them. */
     public void discardDamaged(ClusterId cluster) throws IOException {
         for (Path damaged : setAside.databases()) {
-            if (RejoinNote.read(damaged)
-                    .filter(note -> note.cluster().equals(cluster))
-                    .isPresent()) {
+            if (!ReplacementMarker.HANDING_OVER.isIn(damaged)
+                    && RejoinNote.read(damaged)
+                            .filter(note -> note.cluster().equals(cluster))
+                            .isPresent()) {
                 LOG.info("Deleting the damaged database {}, whose data the other members have", damaged);
                 setAside.discard(damaged);
             }
@@ -198,7 +246,6 @@ public final class SelfReplacement {
         }
         if (hasFailed) {
             putBack();
-            SealedFile.write(database.resolve(NOT_ADMITTED), new ByteWriter());
         }
     }
 
@@ -207,6 +254,7 @@ public final class SelfReplacement {
     }
 
     private void putBack() {
+        setAside.latest().ifPresent(ReplacementMarker.NOT_ADMITTED::write);
         try {
             setAside.putBack();
         } catch (IOException e) {

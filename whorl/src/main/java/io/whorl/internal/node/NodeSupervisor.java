@@ -265,7 +265,7 @@ final class NodeSupervisor {
 
     private void onStopping(StopReason reason) {
         failReady(reason);
-        replacement.ifPresent(ReplacementMonitor::noteState);
+        replacement.ifPresent(monitor -> monitor.onStopping(reason.kind() == StopReason.Kind.CLOSED));
     }
 
     private void failReady(StopReason reason) {

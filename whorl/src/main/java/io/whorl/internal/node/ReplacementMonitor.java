@@ -2,12 +2,15 @@ package io.whorl.internal.node;
 
 import io.whorl.core.membership.LastCopyCheck;
 import io.whorl.core.node.NodeMonitor;
+import io.whorl.core.shard.LaneStatus;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.RebalanceProgress;
 import io.whorl.internal.host.SelfReplacement;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -15,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The part of a {@link SelfReplacement} that needs a running node. It stops a damaged node at a moment when the cluster
- * can replace it, and deletes the damaged database afterwards. Runs on the cluster lane.
+ * can replace it and has its writes, and deletes the damaged database afterwards. Runs on the cluster lane.
  */
 final class ReplacementMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacementMonitor.class);
@@ -24,11 +27,16 @@ final class ReplacementMonitor {
     /** Files are deleted one at a time, so that the lane stays responsive. */
     private static final long DELETE_PAUSE_NANOS = 5_000_000L;
 
+    /** Under constant writes, the peers may never be known to have all of them. */
+    private static final int MAX_HAND_OVER_POLLS = 600;
+
     private final SelfReplacement replacement;
     private final NodeMonitor node;
     private final Lane lane;
     private final Consumer<StorageException> stop;
     private boolean hasDamagedFiles = true;
+    private int handOverPolls;
+    private volatile boolean started;
 
     ReplacementMonitor(SelfReplacement replacement, NodeMonitor node, Lane lane, Consumer<StorageException> stop) {
         this.replacement = replacement;
@@ -39,12 +47,20 @@ final class ReplacementMonitor {
 
     /** Called once the node is a member. */
     void start() {
+        started = true;
         noteState();
         lane.schedule(POLL_NANOS, this::poll);
     }
 
     /** Records the changes of the cluster since the last poll. Callable on any thread. */
-    void noteState() {
+    void onStopping(boolean isClosedByApplication) {
+        noteState();
+        if (started && isClosedByApplication) {
+            replacement.suspendHandOver();
+        }
+    }
+
+    private void noteState() {
         node.state().ifPresent(state -> replacement.note(state, node.id()));
     }
 
@@ -55,10 +71,39 @@ final class ReplacementMonitor {
         if (damage.isPresent()
                 && LastCopyCheck.objectionToSelfReplacement(state, node.id(), node::isReachable)
                         .isEmpty()) {
-            stop.accept(damage.get());
+            collectStatus(lanes -> stopIfHandedOver(lanes, damage.get()));
         } else {
+            handOverPolls = 0;
             lane.schedule(hasDamagedFiles && deleteDamagedFile(state) ? DELETE_PAUSE_NANOS : POLL_NANOS, this::poll);
         }
+    }
+
+    private void collectStatus(Consumer<List<LaneStatus>> consumer) {
+        int count = node.queues().size();
+        List<LaneStatus> lanes = new ArrayList<>();
+        node.collectStatus(status -> lane.schedule(0, () -> {
+            lanes.add(status);
+            if (lanes.size() == count) {
+                consumer.accept(lanes);
+            }
+        }));
+    }
+
+    private void stopIfHandedOver(List<LaneStatus> lanes, StorageException damage) {
+        boolean isAhead = lanes.stream().anyMatch(ReplacementMonitor::hasWritesToPassOn);
+        if (isAhead && ++handOverPolls < MAX_HAND_OVER_POLLS) {
+            lane.schedule(POLL_NANOS, this::poll);
+            return;
+        }
+        replacement.endHandOver(!isAhead
+                && lanes.stream().allMatch(status -> status.quarantined().isEmpty()));
+        stop.accept(damage);
+    }
+
+    /** Every peer must have a write, because any one of them may be quarantined. A quarantined replica sends nothing. */
+    private static boolean hasWritesToPassOn(LaneStatus status) {
+        return status.repair().stream()
+                .anyMatch(peer -> peer.ahead() > 0 && !status.quarantined().containsKey(peer.replica()));
     }
 
     private boolean deleteDamagedFile(ClusterState state) {

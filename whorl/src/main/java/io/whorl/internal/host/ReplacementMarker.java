@@ -1,0 +1,40 @@
+package io.whorl.internal.host;
+
+import io.whorl.core.version.ByteWriter;
+import io.whorl.storage.directory.SealedFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The files in a damaged database that record how far its {@link SelfReplacement} has come. */
+enum ReplacementMarker {
+    /** The node has tried to pass its writes on. The database may be replaced, but may have the last copy of some. */
+    HANDING_OVER("HANDING-OVER"),
+
+    /** The peers had all writes when the node stopped. The database may be replaced and deleted. */
+    HANDED_OVER("HANDED-OVER"),
+
+    /**
+     * Makes the next start use the database if it still opens. The cluster may need this member, for example to replace
+     * another one first.
+     */
+    NOT_ADMITTED("NOT-ADMITTED");
+
+    private final String file;
+
+    ReplacementMarker(String file) {
+        this.file = file;
+    }
+
+    boolean isIn(Path database) {
+        return Files.exists(database.resolve(file));
+    }
+
+    void write(Path database) {
+        SealedFile.write(database.resolve(file), new ByteWriter());
+    }
+
+    /** Returns true if the marker was present and is deleted. */
+    boolean delete(Path database) {
+        return database.resolve(file).toFile().delete();
+    }
+}
