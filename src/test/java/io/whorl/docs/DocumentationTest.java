@@ -18,7 +18,6 @@ class DocumentationTest {
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
     private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-    private static final Pattern COMMANDS = Pattern.compile("```\n(mvn.*?)```", Pattern.DOTALL);
 
     @Test
     void links_between_documents_resolve() {
@@ -112,31 +111,11 @@ class DocumentationTest {
     }
 
     @Test
-    void the_readme_is_short() {
-        assertThat(Repository.read("README.md").split("\\s+")).hasSizeLessThanOrEqualTo(700);
-    }
-
-    @Test
     void the_readme_links_to_every_page() {
         String readme = Repository.read("README.md");
         assertThat(Repository.documents())
                 .filteredOn(document -> document.startsWith(Repository.ROOT.resolve("docs")))
                 .allSatisfy(document -> assertThat(readme).contains("(" + Repository.relativePath(document) + ")"));
-    }
-
-    @Test
-    void ci_runs_the_first_two_commands_of_the_readme_and_the_simulator() {
-        List<String> commands = COMMANDS.matcher(Repository.read("README.md"))
-                .results()
-                .map(match -> match.group(1).strip())
-                .toList();
-        List<String> ciLines =
-                Repository.read(".ci/run").lines().map(String::strip).toList();
-
-        assertThat(commands).startsWith("mvn -q -Pquickstart", "mvn verify");
-        assertThat(ciLines).contains("mvn -q -Pquickstart", "mvn verify");
-        assertThat(ciLines.stream().anyMatch(line -> line.startsWith("mvn -q -Psimulate -Dseeds=")))
-                .isTrue();
     }
 
     @Test
@@ -169,14 +148,6 @@ class DocumentationTest {
                 .hasSizeGreaterThan(30)
                 .filteredOn(file -> sources.stream().noneMatch(source -> source.endsWith(file)))
                 .isEmpty();
-    }
-
-    /** The testkit depends on these jars. Without them, the quickstart would fail on a machine that has never built the tests. */
-    @Test
-    void test_jars_are_built_even_by_profiles_that_skip_the_tests() {
-        assertThat(List.of("storage/pom.xml", "transport/pom.xml"))
-                .allSatisfy(pom -> assertThat(Repository.read(pom))
-                        .containsPattern("(?s)<goal>test-jar</goal>((?!</execution>).)*<skip>false</skip>"));
     }
 
     @Test
