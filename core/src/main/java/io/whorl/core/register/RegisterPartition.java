@@ -172,7 +172,7 @@ final class RegisterPartition {
             unreadableReason = failure.message();
             LOG.warn(
                     "Node {} cannot read its replica of the registers of partition {}, and does not serve them;"
-                            + " replace the node if that lasts",
+                            + " check the disk, and restart the node if that lasts",
                     context.self(),
                     id.partition(),
                     failure.cause());

@@ -271,17 +271,22 @@ final class RecordMerger {
         for (IncomingRecord incoming : records) {
             addIfOvertaken(incoming, concurrent);
         }
+        // The current bases must not fill the record of an earlier instant, which would then cover later values.
+        boolean sharesBases = concurrent.isEmpty();
         List<MergedRecord> merges = mergeAll(records);
         for (MergedRecord merge : merges) {
             DotSet announced = merge.incoming.announced();
             if (!hasNoConcurrent(merge.merged, announced)
                     && !merge.filled.history().containsAll(announced)) {
                 concurrent.add(new ReplicaMessage.KeyedRecord(
-                        merge.key(), merge.merged.strip(store.seen()).withheld(), DotSet.empty()));
+                        merge.key(),
+                        (sharesBases ? merge.merged.strip(store.seen()) : merge.merged).withheld(),
+                        DotSet.empty()));
             }
         }
         concurrent.sort(Comparator.comparing(ReplicaMessage.KeyedRecord::key, Arrays::compareUnsigned));
-        return new BatchMergeResult(!merges.isEmpty(), concurrent, store.seen().bases());
+        return new BatchMergeResult(
+                !merges.isEmpty(), concurrent, sharesBases ? store.seen().bases() : DotSet.empty());
     }
 
     private void addIfOvertaken(IncomingRecord incoming, List<ReplicaMessage.KeyedRecord> concurrent) {

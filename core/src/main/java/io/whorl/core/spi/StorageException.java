@@ -4,7 +4,8 @@ package io.whorl.core.spi;
 public final class StorageException extends RuntimeException {
     /** The advice for a node that cannot use its data directory. The node cannot know what the other members have. */
     public static final String REPLACE_NODE = "Keep the directory, because it may have the only copy of some data. If"
-            + " other members have the data, replace this node with a new one in another directory (replaces)";
+            + " the node does not replace itself when it starts, and other members have the data,"
+            + " replace this node with a new one in another directory (replaces)";
 
     private static final long serialVersionUID = 1L;
 

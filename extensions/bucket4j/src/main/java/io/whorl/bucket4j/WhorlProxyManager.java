@@ -20,7 +20,8 @@ import java.util.function.Function;
  * A proxy manager for Bucket4j. Each token bucket is one key, which every command changes by {@link Bucket#compute}. For keys
  * other than texts, use {@code withMapper}. Thread-safe.
  *
- * <p>A token bucket admits no more than its tokens, except during a network partition or while its replicas move. Two
+ * <p>A token bucket admits no more than its tokens, except when a node crashes or falls silent, or during a
+ * network partition. Two
  * commands can then both succeed on the same state, and the later state wins. A command that fails throws a
  * {@link io.whorl.api.WhorlException}; if its outcome is unknown, it may have consumed its tokens.
  *

@@ -191,7 +191,7 @@ public final class BatchPut extends WriteStep {
             ReplicaReports reports = reported.get(new ByteKey(write.key()));
             if (reports != null) {
                 Dot dot = dotOf(i);
-                reports.replacedBy(dot, replacesUpTo(i))
+                reports.valuesReplacedBy(dot, replacesUpTo(i))
                         .flatMap(target -> Removal.afterBatch(this, write, target, dot))
                         .ifPresent(removals::add);
             }

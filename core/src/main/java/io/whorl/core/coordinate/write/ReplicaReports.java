@@ -90,6 +90,16 @@ final class ReplicaReports {
         return Optional.of(new RemovalTarget(exact ? removed : context, timestamps, spared));
     }
 
+    /**
+     * Like {@link #replacedBy}, but names only the reported values. An older release reports on a batch with its current
+     * bases. With those, the report of an earlier instant would also cover the values that have arrived since.
+     */
+    Optional<RemovalTarget> valuesReplacedBy(Dot write, long timestamp) {
+        return replacedBy(write, timestamp)
+                .map(target -> new RemovalTarget(
+                        dots(value -> !target.spared().contains(value.dot())), target.timestamps(), target.spared()));
+    }
+
     /** Selects the values that a put spares. */
     Predicate<Sibling> newerThan(Dot put, long timestamp) {
         return sibling -> !isSuperseded(sibling)

@@ -103,6 +103,22 @@ class UpdateAndPutTest extends KeyRaceFixture {
     }
 
     @Test
+    void the_second_step_of_a_batch_spares_a_put_that_has_overtaken_the_first_step() {
+        startEmpty(BucketOptions.builder());
+        world.loses = message -> message.to() == second && isWrite(message);
+        first.put(bucket, KEY, "book");
+        world.loses = message -> false;
+        world.holds = message -> message.from() == second && isWrite(message);
+        RecordingCallback<WriteResult> batch = writeInBatch(second, PUT);
+        world.run(5);
+        Mutation later = Mutation.put(WorldNode.bytes("cup"), read(second, 1).history(), 0);
+
+        release(List.of(batch, third.write(bucket, KEY, later, 0)));
+
+        assertValues("cup");
+    }
+
+    @Test
     void a_put_replaces_a_value_that_an_update_has_created_concurrently() {
         startEmpty(BucketOptions.builder());
 

@@ -302,7 +302,7 @@ final class WhorlCache extends AbstractValueAdaptingCache {
 
     /**
      * Stores the value unless the key has an entry. Exactly one of the concurrent callers on all instances wins, except
-     * during a network partition or while replicas move.
+     * when a node crashes or falls silent, or during a network partition.
      */
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
