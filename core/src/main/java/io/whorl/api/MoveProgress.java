@@ -21,7 +21,7 @@ import java.util.OptionalLong;
  * @param bytesLeft an estimate of the remaining bytes, from the size of the slots so far; empty while unknown
  * @param bytesPerSecond the rate during the last ten seconds
  * @param left the time remaining at that rate; empty while unknown, or while nothing is being transferred. For the
- *     whole cluster, it is also empty while a node that receives a slot is disconnected
+ *     whole cluster, it is also empty while an active member is disconnected
  */
 public record MoveProgress(
         int slotsLeft, long bytesMoved, OptionalLong bytesLeft, long bytesPerSecond, Optional<Duration> left) {
@@ -79,13 +79,13 @@ public record MoveProgress(
                 waitsForReceiver(newest.orElseThrow()) ? Optional.empty() : timeFor(bytesLeft, bytesPerSecond)));
     }
 
-    /** Returns true if a slot is moving to a disconnected member. The other members' rates then predict nothing. */
+    /**
+     * Returns true if a disconnected member may have slots to receive. The other members' rates then predict nothing. Its moves
+     * need not be listed, because they are aborted while it is down.
+     */
     private static boolean waitsForReceiver(NodeStatus status) {
         return status.members().stream()
-                .filter(member -> !member.local() && !member.connected())
-                .map(member -> Optional.of(member.nodeId()))
-                .anyMatch(
-                        id -> status.moves().stream().anyMatch(move -> move.to().equals(id)));
+                .anyMatch(member -> !member.local() && !member.connected() && member.standing() == Standing.ACTIVE);
     }
 
     /** Returns a description such as {@code 1.2 GiB of about 4.8 GiB moved (25%), 40.0 MiB/s, 2 min left}. */

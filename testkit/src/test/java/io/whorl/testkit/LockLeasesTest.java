@@ -12,7 +12,9 @@ import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Message;
+import io.whorl.core.message.RegisterMessage;
 import io.whorl.internal.HostOptions;
+import io.whorl.internal.call.CallFormat;
 import io.whorl.testkit.simulation.product.Machine;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.MessageObserver;
@@ -190,7 +192,8 @@ class LockLeasesTest {
     @Test
     void a_write_that_arrives_after_its_caller_was_interrupted_leaves_no_lock() {
         LockCluster.run(cluster -> {
-            Locks locks = locksWithDelayedWrite(cluster, WRITE_DELAY.plus(SECOND));
+            WriteDelay delay = new WriteDelay(cluster, WRITE_DELAY);
+            Locks locks = locksWithDelayedWrite(cluster, WRITE_DELAY.plus(SECOND), delay);
             cluster.world().kernel().after(Kernel.SECOND / 2, Thread.currentThread()::interrupt);
             assertThatExceptionOfType(RequestInterruptedException.class)
                     .isThrownBy(() -> locks.acquire(KEY, HOUR, HOUR))
@@ -198,7 +201,9 @@ class LockLeasesTest {
             assertThat(Thread.interrupted()).isTrue();
             assertThat(cluster.locks(0).isLocked(KEY)).isFalse();
 
-            assertThat(becomesLocked(cluster))
+            // The release follows so soon that polling the lock can miss it.
+            assertThat(delay.wasValueReplicated).isFalse();
+            assertThat(cluster.world().holdsWithin(DETECTION, () -> delay.wasValueReplicated))
                     .as("the delayed write is applied")
                     .isTrue();
             cluster.sleep(DETECTION);
@@ -223,12 +228,17 @@ class LockLeasesTest {
     /** Returns the locks of a client whose first write arrives after {@link #WRITE_DELAY}. */
     private static Locks locksWithDelayedWrite(LockCluster cluster, Duration requestTimeout)
             throws InterruptedException {
+        return locksWithDelayedWrite(cluster, requestTimeout, new WriteDelay(cluster, WRITE_DELAY));
+    }
+
+    private static Locks locksWithDelayedWrite(LockCluster cluster, Duration requestTimeout, WriteDelay delay)
+            throws InterruptedException {
         Locks locks = cluster.world()
                 .newMachine()
                 .connect(cluster.cluster(), options -> options.with(HostOptions.REQUEST_TIMEOUT, requestTimeout))
                 .locks("jobs");
         cluster.sleep(SECOND);
-        cluster.cluster().network().setObserver(new WriteDelay(cluster, WRITE_DELAY));
+        cluster.cluster().network().setObserver(delay);
         return locks;
     }
 
@@ -236,11 +246,13 @@ class LockLeasesTest {
         return cluster.world().holdsWithin(DETECTION, () -> cluster.locks(0).isLocked(KEY));
     }
 
-    /** Delays the third call of a client. In {@code acquire}, that is the write, after the reads of queue and lock. */
+    /** Delays the first write of a client. */
     private static final class WriteDelay implements MessageObserver {
         private final LockCluster cluster;
         private final Duration delay;
-        private int calls;
+        private final CallFormat format = new CallFormat();
+        private int writes;
+        private boolean wasValueReplicated;
 
         WriteDelay(LockCluster cluster, Duration delay) {
             this.cluster = cluster;
@@ -249,7 +261,13 @@ class LockLeasesTest {
 
         @Override
         public boolean onSend(SimulatedHost from, long incarnation, long toIncarnation, Message message) {
-            if (message instanceof ClientMessage.Call && ++calls == 3) {
+            wasValueReplicated |= message instanceof RegisterMessage.RegisterReplicaRequest request
+                    && request.record() != null
+                    && !request.record().isRemoved();
+            if (message instanceof ClientMessage.Call call
+                    && !call.isProbe()
+                    && !format.decodeCall(call.body()).orElseThrow().isReadOnly()
+                    && ++writes == 1) {
                 cluster.cluster().hosts().stream()
                         .filter(member -> member.incarnation() == toIncarnation)
                         .forEach(member -> cluster.cluster()

@@ -97,6 +97,9 @@ class HotLimitTest {
                 if (i % 3 == 2) {
                     callers.get(Math.max(0, callers.size() - 1 - i % 13)).interrupt();
                 }
+                if (i % 11 == 10 && !failures.contains(Outcome.UNKNOWN)) {
+                    callers.forEach(Thread::interrupt); // until that hits the caller that writes
+                }
             }
             awaitCalls();
             world.sleep(Duration.ofSeconds(10));

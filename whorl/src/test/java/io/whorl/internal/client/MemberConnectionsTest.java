@@ -89,7 +89,7 @@ class MemberConnectionsTest {
         assertThat(transport.sent).hasSize(1);
 
         call(LONG_TIMEOUT);
-        lane.advance(Duration.ofMillis(300));
+        lane.advance(Duration.ofMillis(50));
         assertThat(transport.sent).hasSize(3);
     }
 

@@ -186,7 +186,7 @@ class OutgoingCallTest {
     }
 
     @Test
-    void an_unresponsive_member_is_avoided_until_it_responds_again() {
+    void an_unresponsive_member_is_avoided_until_it_answers_a_probe() {
         long read = start(READ);
         long change = start(CHANGE);
 
@@ -198,6 +198,9 @@ class OutgoingCallTest {
         assertThat(recipients(start(CHANGE))).containsExactly(SECOND);
 
         serveRead(FIRST, read);
+        long probe = transport.calls.get(transport.sent.lastIndexOf(FIRST)).request();
+        respond(FIRST, probe, new byte[0]);
+        lane.advance(Duration.ofMillis(1));
 
         assertThat(results).hasSize(1);
         assertThat(recipients(start(CHANGE))).containsExactly(FIRST);

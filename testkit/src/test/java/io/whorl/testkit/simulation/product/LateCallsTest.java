@@ -97,6 +97,7 @@ class LateCallsTest {
             CallFormat format = new CallFormat();
             cluster.network().conditions().lostMessages = (to, message) -> {
                 if (message instanceof ClientMessage.Call call
+                        && !call.isProbe()
                         && !format.decodeCall(call.body()).orElseThrow().isReadOnly()) {
                     cluster.network().clog(machine.host(), to, world.now() + DELAY.toNanos());
                 }
