@@ -192,6 +192,36 @@ class MirrorOutageTest {
     }
 
     @Test
+    void a_source_that_is_rolled_back_to_before_a_retirement_erases_nothing() {
+        retirementThreshold = 1;
+        withClusters(3, () -> {
+            List<SimulatedDiskImage> older = sourceDisks();
+            orders(sourceClient).put("late", "paid");
+            source.hosts().forEach(this::crash);
+            source.startAll();
+            source.awaitReady();
+            world.await(
+                    "actors are retired",
+                    () -> source.registry()
+                                    .newestState()
+                                    .orElseThrow()
+                                    .retirement()
+                                    .retired()
+                                    .latestNumber()
+                            > 0);
+            source.settle();
+            runOnce(mirror());
+            retirementThreshold = Integer.MAX_VALUE;
+            rollBackSource(older);
+            sourceClient = world.newMachine().connect(source);
+
+            assertBlocked(mirror().to(spareClient), "keeps values that the source lacks");
+
+            assertThat(keys(spareClient)).contains("late");
+        });
+    }
+
+    @Test
     void a_mirror_outlasts_outages_of_both_clusters() {
         withClusters(3, () -> {
             RunningMirror mirror = startCurrent();

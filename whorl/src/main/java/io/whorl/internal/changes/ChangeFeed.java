@@ -149,6 +149,9 @@ public final class ChangeFeed implements AutoCloseable {
     private void startAt(ChangeToken token) {
         try {
             RetiredIncarnations retired = retirementsFor(token);
+            if (token.newestRetirement() != 0 && !retired.hasRetirement(token.newestRetirement())) {
+                health.onForeignToken();
+            }
             int offset = scope.firstPartition() - token.firstPartition();
             thread.execute(() ->
                     follower.startAt(token.positions().subList(offset, offset + scope.partitions()), retired));

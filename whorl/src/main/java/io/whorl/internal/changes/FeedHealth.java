@@ -37,6 +37,12 @@ public final class FeedHealth {
         failed.remove(partition);
     }
 
+    /** Called if the token names a retirement that the cluster lacks, because it was started from older directories. */
+    void onForeignToken() {
+        rollbacks.incrementAndGet();
+        losses.incrementAndGet();
+    }
+
     void onFailure(int partition, Failure failure) {
         failed.put(partition, failure);
     }

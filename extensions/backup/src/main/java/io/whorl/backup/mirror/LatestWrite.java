@@ -9,7 +9,7 @@ import java.util.Optional;
 /**
  * Identifies the newest value of a key.
  *
- * @param dot empty if the key is absent
+ * @param dot empty if the key is absent, or if the value was read after its actor was retired
  * @param timestamp the value's hybrid timestamp; 0 if the key is absent
  */
 record LatestWrite(Optional<Dot> dot, long timestamp) {
@@ -20,9 +20,12 @@ record LatestWrite(Optional<Dot> dot, long timestamp) {
         return new LatestWrite(Optional.ofNullable(fetched.latestDot()), fetched.latestTimestamp());
     }
 
-    /** Returns true unless a history lacks this write. A retirement mark does not count, because it covers lost writes too. */
+    /**
+     * Returns true unless a history lacks this write. A retirement mark covers lost writes too, so it counts only for a write
+     * that is known to have survived its retirement.
+     */
     boolean isListedIn(DotSet history) {
         return dot.map(written -> history.onlyOf(written.actor()).contains(written))
-                .orElse(true);
+                .orElse(timestamp == 0 || history.retiredThrough() != 0);
     }
 }
