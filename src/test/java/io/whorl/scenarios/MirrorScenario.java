@@ -66,6 +66,7 @@ public final class MirrorScenario implements Scenario {
     private static final int REMEMBERED_RETIREMENTS = 4;
 
     private static final int POWER_CUTS = 4;
+    private static final Duration SYNC_LAG = Duration.ofSeconds(4);
     private static final Duration SLOW_SYNC_INTERVAL = Duration.ofMillis(500);
 
     private enum Disaster {
@@ -270,6 +271,9 @@ public final class MirrorScenario implements Scenario {
     private void cutSparePower() throws InterruptedException {
         for (int cut = 0; cut < POWER_CUTS; cut++) {
             sleepUpTo(Duration.ofSeconds(3));
+            // The synced writes of the ledger would sync every value along with them, unless one disk lags.
+            random.pick(spare.hosts()).disk().faults().holdSyncsUntil(world.now() + SYNC_LAG.toNanos());
+            world.sleep(SYNC_LAG.dividedBy(2));
             long written = mirrors.written();
             world.holdsWithin(RECHECK_TIME, () -> mirrors.written() > written);
             spare.hosts().forEach(host -> host.crash(true, random));
