@@ -38,10 +38,12 @@ final class CallAdmission {
         return controller != null ? controller : controllers.computeIfAbsent(member, this::newController);
     }
 
-    /** Returns true if so many requests are in flight to the member that a late response is probably queued behind them. */
-    boolean isFlooding(NodeId member) {
-        AdmissionController controller = controllers.get(member);
-        return controller != null && controller.inFlight() > MIN_FLOOD_REQUESTS;
+    /**
+     * Returns true if so many requests are in flight to some member that a late response is probably queued behind them.
+     * That member's replication loads the others too.
+     */
+    boolean isFlooding() {
+        return controllers.values().stream().anyMatch(controller -> controller.inFlight() > MIN_FLOOD_REQUESTS);
     }
 
     private AdmissionController newController(NodeId member) {

@@ -189,9 +189,7 @@ public final class MemberConnections implements Transport.Sink {
         if (!monitor.isAvoided(member, partition)) {
             return false;
         }
-        return monitor.isStalling(member)
-                || monitor.silenceNanos(member) > 0
-                || !(hasQueued || admission.isFlooding(member));
+        return monitor.isStalling(member) || monitor.silenceNanos(member) > 0 || !(hasQueued || admission.isFlooding());
     }
 
     /** Returns the members that a request prefers, with the sick ones last if the first one {@linkplain #isAvoided is avoided}. */
