@@ -18,6 +18,7 @@ open module io.whorl {
 
     exports io.whorl;
     exports io.whorl.internal;
+    exports io.whorl.internal.bucket;
     exports io.whorl.internal.catalog;
     exports io.whorl.internal.changes;
     exports io.whorl.internal.client;
