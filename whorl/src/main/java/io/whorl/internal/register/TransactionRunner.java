@@ -5,6 +5,7 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.Transaction;
 import io.whorl.api.WhorlException;
+import io.whorl.internal.lane.StackProbe;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;
@@ -47,6 +48,8 @@ public final class TransactionRunner {
         if (dispatcher.isClosed()) {
             throw dispatcher.closedException();
         }
+        // An overflow between the add and the remove would bar this thread from transactions for good.
+        StackProbe.requireRoomForRequest();
         if (!dispatcher.threadsInTransaction().add(Thread.currentThread())) {
             throw new IllegalStateException(
                     "transact was called inside the body of another transaction. It would commit"

@@ -42,7 +42,6 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * Coordinates a get. Of the first N reachable nodes in the preference list, the coordinator asks the R nearest and
@@ -667,7 +666,8 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         boolean isFailover = shard.now() - startedAt >= (failovers + 1L) * maxHedgeDelayNanos();
         failovers += isFailover ? 1 : 0;
         boolean pastHalfTime = params.deadlineNanos() - shard.now() <= timeoutNanos() / 2;
-        for (NodeId node : tally.outstanding()) {
+        List<NodeId> outstanding = tally.outstanding();
+        for (NodeId node : outstanding) {
             if (pastHalfTime && isFailover) {
                 shard.peers().onTimeout(node);
             }
@@ -678,7 +678,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         if (pastHalfTime) {
             tally.markAllOverdue();
         }
-        boolean isHedged = (isFailover || tryEarlyHedge()) && hedge(isFailover);
+        boolean isHedged = (isFailover || tryEarlyHedge(outstanding)) && hedge(isFailover);
         if (isHedged && !shard.requests().isBusy()) {
             shard.meters().add(Counter.HEDGES);
         }
@@ -686,16 +686,23 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         scheduleHedge(isHedged ? 0 : PeerMonitor.recheckNanos(shard.now() - startedAt, maxHedgeDelayNanos()));
     }
 
-    private boolean tryEarlyHedge() {
+    private boolean tryEarlyHedge(List<NodeId> outstanding) {
         if (hedges >= MAX_HEDGES || shard.requests().isBusy()) {
             return false;
         }
-        PeerMonitor monitor = shard.peers().monitor();
-        boolean isAllowed = Stream.concat(
-                        tally.outstanding().stream(), responses.nodes().stream().filter(responses::isFetchingFrom))
-                .anyMatch(monitor::tryHedge);
+        boolean isAllowed = tryHedgeAny(outstanding) || tryHedgeAny(responses.nodes());
         hedges += isAllowed ? 1 : 0;
         return isAllowed;
+    }
+
+    /** Under load this runs for many reads, so it uses no stream. */
+    private boolean tryHedgeAny(List<NodeId> nodes) {
+        for (int i = 0; i < nodes.size(); i++) {
+            if (awaits(nodes.get(i)) && shard.peers().monitor().tryHedge(nodes.get(i))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean hedge(boolean isFailover) {
