@@ -46,6 +46,7 @@ final class PurgeCompactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PurgeCompactor.class);
     private static final String SST_BYTES_PROPERTY = "rocksdb.live-sst-files-size";
     static final String MEMTABLE_BYTES_PROPERTY = "rocksdb.cur-size-all-mem-tables";
+    private static final String PENDING_PROPERTY = "rocksdb.compaction-pending";
     private static final String BACKLOG_PROPERTY = "rocksdb.estimate-pending-compaction-bytes";
 
     /** The level into which level 0 is compacted. */
@@ -53,6 +54,9 @@ final class PurgeCompactor implements AutoCloseable {
 
     /** With this many times the reserve to spare, writes are not paced. Reading the backlog takes RocksDB's mutex. */
     private static final int PACED_RESERVES = 8;
+
+    /** The margin is for the memtables that are flushed during a compaction. */
+    private static final int FREE_BYTES_PER_STEP_BYTE = 2;
 
     private final Path directory;
     private final RocksHandles rocks;
@@ -127,6 +131,23 @@ final class PurgeCompactor implements AutoCloseable {
         }
         if (spareBytes / PACED_RESERVES < space.reserveBytes()) {
             pacer.pace(bytes, Math.max(urgentBytes, total(BACKLOG_PROPERTY)), spareBytes);
+            pacer.holdWhile(this::isOutgrowingSpace);
+        }
+    }
+
+    /**
+     * Returns true if compactions have fallen so far behind that the next one would soon not fit. If it did not, it could never
+     * run, and no space would ever come back.
+     */
+    private boolean isOutgrowingSpace() {
+        try {
+            boolean isCompacting =
+                    rocks.db().getLongProperty(StallAwareWriter.COMPACTIONS) > 0 || total(PENDING_PROPERTY) > 0;
+            return isCompacting
+                    && FREE_BYTES_PER_STEP_BYTE * levelZeroStepBytes() > space.spareBytes() + space.reserveBytes();
+        } catch (RocksDBException e) {
+            LOG.debug("could not read the sizes of the levels", e);
+            return false;
         }
     }
 
@@ -215,9 +236,13 @@ final class PurgeCompactor implements AutoCloseable {
         return pass.next(isShortOfSpace).orElse(null);
     }
 
-    /** Level 0 overlaps all of the level below, so RocksDB cannot divide its compaction. */
     private long largestStepBytes() throws RocksDBException {
-        long largest = space.budget().compactionSpaceBytes();
+        return Math.max(space.budget().compactionSpaceBytes(), levelZeroStepBytes());
+    }
+
+    /** Level 0 overlaps all of the level below, so RocksDB cannot divide its compaction. */
+    private long levelZeroStepBytes() throws RocksDBException {
+        long largest = 0;
         for (ColumnFamilyHandle family : rocks.families()) {
             List<LevelMetaData> levels =
                     rocks.db().getColumnFamilyMetaData(family).levels();

@@ -1,12 +1,14 @@
 package io.whorl.storage;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * Slows writes down while the compactions that are due exceed the spare disk space. Fast overwrites would otherwise fill
  * the disk with obsolete values, and let level 0 grow until its compaction does not fit. RocksDB's own limits ignore the
  * free space.
  *
  * <p>The rate is 50 MB/s when the two sizes are equal, and falls in proportion to no less than 2 MB/s. Slower writers
- * never wait. Thread-safe: concurrent writers wait for the same instant.
+ * wait only in {@link #holdWhile}. Thread-safe: concurrent writers wait for the same instant.
  */
 final class WritePacer {
     private static final long MIN_NANOS_PER_BYTE = 20;
@@ -14,6 +16,9 @@ final class WritePacer {
 
     /** A waiting lane serves no reads either. */
     private static final long MAX_PAUSE_NANOS = 500_000_000;
+
+    private static final long MAX_HOLD_NANOS = 3_000_000_000L;
+    private static final long HOLD_STEP_NANOS = 10_000_000L;
 
     private volatile long pacedAt = System.nanoTime();
 
@@ -24,6 +29,14 @@ final class WritePacer {
             CloseGuard.pause(this, left);
         }
         pacedAt = System.nanoTime();
+    }
+
+    /** Waits for a limited time while the condition holds. No rate is low enough if compactions get hardly any CPU or I/O. */
+    void holdWhile(BooleanSupplier isTooFarBehind) {
+        long startedAt = System.nanoTime();
+        while (isTooFarBehind.getAsBoolean() && System.nanoTime() - startedAt < MAX_HOLD_NANOS) {
+            CloseGuard.pause(this, HOLD_STEP_NANOS);
+        }
     }
 
     static long nanosFor(long writtenBytes, long backlogBytes, long spareBytes) {
