@@ -62,6 +62,14 @@ record DiskBudget(long volumeBytes) {
         return Math.min(MAX_RESERVE_BYTES, fraction(12));
     }
 
+    /**
+     * Returns the limit for level 0 and the level below it together, whose compaction cannot be divided. It applies however much
+     * is free, because another program can take all but the reserve at any time.
+     */
+    long maxLevelZeroStepBytes() {
+        return fraction(24);
+    }
+
     /** Returns the size of a slice of a {@link PurgePass}. */
     long purgeSliceBytes() {
         return Math.min(MAX_PURGE_SLICE_BYTES, fraction(4));

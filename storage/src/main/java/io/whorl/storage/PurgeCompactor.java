@@ -52,7 +52,7 @@ final class PurgeCompactor implements AutoCloseable {
     /** The level into which level 0 is compacted. */
     private static final String BASE_LEVEL_PROPERTY = "rocksdb.base-level";
 
-    /** With this many times the reserve to spare, writes are not paced. Reading the backlog takes RocksDB's mutex. */
+    /** With this many times the reserve to spare, writes are not paced. */
     private static final int PACED_RESERVES = 8;
 
     /** The margin is for the memtables that are flushed during a compaction. */
@@ -131,8 +131,8 @@ final class PurgeCompactor implements AutoCloseable {
         }
         if (spareBytes / PACED_RESERVES < space.reserveBytes()) {
             pacer.pace(bytes, Math.max(urgentBytes, total(BACKLOG_PROPERTY)), spareBytes);
-            pacer.holdWhile(this::isOutgrowingSpace);
         }
+        pacer.holdWhile(this::isOutgrowingSpace);
     }
 
     /**
@@ -140,11 +140,15 @@ final class PurgeCompactor implements AutoCloseable {
      * run, and no space would ever come back.
      */
     private boolean isOutgrowingSpace() {
+        long freeBytes = space.spareBytes() + space.reserveBytes();
+        long maxBytes = Math.min(space.budget().maxLevelZeroStepBytes(), freeBytes / FREE_BYTES_PER_STEP_BYTE);
+        if (total(BACKLOG_PROPERTY) <= maxBytes / 2) {
+            return false; // This is much cheaper to read than the sizes of the levels.
+        }
         try {
             boolean isCompacting =
                     rocks.db().getLongProperty(StallAwareWriter.COMPACTIONS) > 0 || total(PENDING_PROPERTY) > 0;
-            return isCompacting
-                    && FREE_BYTES_PER_STEP_BYTE * levelZeroStepBytes() > space.spareBytes() + space.reserveBytes();
+            return isCompacting && levelZeroStepBytes() > maxBytes;
         } catch (RocksDBException e) {
             LOG.debug("could not read the sizes of the levels", e);
             return false;

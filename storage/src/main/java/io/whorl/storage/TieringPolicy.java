@@ -61,7 +61,9 @@ record TieringPolicy(long minBytes, long maxBytes, long maxKeys) {
     static TieringPolicy of(long writeBufferBytes, DiskBudget disk) {
         return new TieringPolicy(
                 leveledBytes(disk),
-                Math.min(MAX_TIERED_BYTES, MAX_WRITE_BUFFER_MULTIPLE * writeBufferBytes),
+                Math.min(
+                        Math.min(MAX_TIERED_BYTES, disk.maxLevelZeroStepBytes() / 2),
+                        MAX_WRITE_BUFFER_MULTIPLE * writeBufferBytes),
                 writeBufferBytes / WRITE_BUFFER_BYTES_PER_KEY);
     }
 
