@@ -67,7 +67,9 @@ final class Removal extends WriteStep {
         super(previous.shard, replica, params, previous.replication.next(params, callback));
         this.continuesDelete = continuesDelete;
         this.isOfBatch = previous instanceof BatchPut || (previous instanceof Removal removal && removal.isOfBatch);
-        this.target = target;
+        this.target = previous.supersedesUpdates()
+                ? target.withSuccessor(previous.replication.storedValue(params.key()))
+                : target;
         this.previousDot = previousDot;
         this.result = previousResult;
     }

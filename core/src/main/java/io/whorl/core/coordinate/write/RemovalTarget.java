@@ -26,6 +26,11 @@ record RemovalTarget(DotSet dots, Set<Long> timestamps, DotSet spared, Record su
         return sibling.expiry() != 0 && timestamps.contains(sibling.timestamp()) && !spared.contains(sibling.dot());
     }
 
+    /** Returns the same target with a successor. */
+    RemovalTarget withSuccessor(Record filled) {
+        return new RemovalTarget(dots, timestamps, spared, filled);
+    }
+
     /** Returns the same target with a larger context. */
     RemovalTarget withDots(DotSet more) {
         return new RemovalTarget(dots.join(more), timestamps, spared, successor);

@@ -61,8 +61,8 @@
  * {@link io.whorl.core.coordinate.UpdateFences}. That is the only report on which a put acts after its quorum.
  *
  * <p>A removal is an event of its own: it has seen the reported values but not the write, and it creates no value. It
- * has its own dot, so that a replica that misses it can find that out. It does not send the written value again,
- * because another write may have replaced that value already.
+ * has its own dot, so that a replica that misses it can find that out. Its message also carries the record of
+ * the first step, with that step's dot. A replica that the first step has not reached would otherwise hold no value.
  *
  * <p>The caller is notified when W slots have acknowledged the last step. The write is applied from its first step on,
  * so every failure of a second step has the outcome {@code UNKNOWN}.

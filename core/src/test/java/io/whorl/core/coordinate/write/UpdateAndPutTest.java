@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests updates that race with a put. */
 class UpdateAndPutTest extends KeyRaceFixture {
@@ -116,6 +117,31 @@ class UpdateAndPutTest extends KeyRaceFixture {
         release(List.of(batch, third.write(bucket, KEY, later, 0)));
 
         assertValues("cup");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_removal_that_overtakes_its_put_does_not_empty_the_key(boolean inBatch) {
+        startEmpty(BucketOptions.builder());
+        world.loses = message -> message.to() == second && isWrite(message);
+        first.put(bucket, KEY, "book");
+        world.run(5);
+        world.loses = message -> message.to() == third && isWrite(message) && !isRemoval(message);
+
+        release(List.of(inBatch ? writeInBatch(second, PUT) : second.write(bucket, KEY, PUT, 0)));
+
+        assertThat(third.values(bucket, KEY, 1)).containsExactly("lamp");
+    }
+
+    @Test
+    void a_late_removal_that_overtakes_its_put_does_not_empty_the_key() {
+        start(BucketOptions.builder().replicas(5).readQuorum(3).writeQuorum(3));
+        world.loses =
+                message -> message.from() == second && message.to() == third && isWrite(message) && !isRemoval(message);
+
+        release(List.of(updateThatMisses(() -> second.write(bucket, KEY, PUT, 0))));
+
+        assertThat(third.values(bucket, KEY, 1)).containsExactly("lamp");
     }
 
     @Test
