@@ -218,6 +218,8 @@ public final class RetirementCoordinator {
             phase = RetirementPhase.IDLE;
             incarnations.removeIf(survey::isAlive);
             if (!incarnations.isEmpty()) {
+                // No node has this id. It tells this retirement from one with the same number after a rollback.
+                incarnations.add(survey.digest());
                 proposedIn = survey.state().epoch();
                 context.propose(new ClusterChange.FreezeIncarnations(List.copyOf(incarnations), members()));
             }

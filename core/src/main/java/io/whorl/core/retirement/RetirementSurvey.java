@@ -3,9 +3,11 @@ package io.whorl.core.retirement;
 import io.whorl.core.message.RetirementMessage.FreezeReport;
 import io.whorl.core.message.RetirementMessage.ReplicaFingerprint;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.version.ByteWriter;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +59,18 @@ record RetirementSurvey(ClusterState state, Map<NodeId, FreezeReport> reports) {
     /** Returns true if the incarnation is the current one of a member that has responded. */
     boolean isAlive(long incarnation) {
         return reports.values().stream().anyMatch(report -> report.incarnation() == incarnation);
+    }
+
+    /** Returns a hash of all that the replicas have reported. */
+    long digest() {
+        ByteWriter out = new ByteWriter();
+        for (FreezeReport report : reports.values()) {
+            out.i64(report.incarnation())
+                    .i64(report.fingerprints().stream()
+                            .mapToLong(ReplicaFingerprint::fingerprint)
+                            .sum());
+        }
+        return KeyHash.of(out.toByteArray());
     }
 
     SurveyVerdict verdict() {

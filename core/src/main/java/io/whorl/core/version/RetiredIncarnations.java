@@ -118,6 +118,15 @@ public final class RetiredIncarnations {
         return false;
     }
 
+    /** Returns a value that identifies the incarnations of one retirement; 0 if there is no such retirement. */
+    public long fingerprintOf(long number) {
+        TableEntries own = entries();
+        return IntStream.range(0, own.numbers.length)
+                .filter(i -> own.numbers[i] == number)
+                .mapToLong(i -> own.incarnations[i])
+                .sum();
+    }
+
     /**
      * Returns this table with one more retirement. Incarnations that are already retired keep their number.
      *

@@ -14,6 +14,7 @@ import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests what an absent follower finds after nodes were restarted and their actors retired. */
@@ -40,6 +41,12 @@ class KeptChangesTest extends FollowerFixture {
         world.run(10_000);
     }
 
+    private long retirements() {
+        return LongStream.rangeClosed(1, retired().latestNumber())
+                .filter(retired()::hasRetirement)
+                .count();
+    }
+
     @Test
     void a_follower_gets_exactly_its_missed_changes_after_many_retirements_and_restarts() {
         start(BucketOptions.builder().keepChanges(Duration.ofDays(7)));
@@ -50,7 +57,7 @@ class KeptChangesTest extends FollowerFixture {
             deploy();
         }
         deploy();
-        assertThat(retired().size()).isEqualTo(7);
+        assertThat(retirements()).isEqualTo(7);
 
         resume();
         world.run(1_000);
@@ -82,7 +89,7 @@ class KeptChangesTest extends FollowerFixture {
         a.delete(bucket, "deleted");
         deploy();
         deploy();
-        assertThat(retired().size()).isEqualTo(1);
+        assertThat(retirements()).isEqualTo(1);
 
         resume();
         world.run(1_000);

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -191,33 +192,49 @@ class MirrorOutageTest {
         });
     }
 
-    @Test
-    void a_source_that_is_rolled_back_to_before_a_retirement_erases_nothing() {
+    /** Restarts all nodes of the source, and returns the number of the retirement that follows. */
+    private long restartSourceUntilRetired() throws InterruptedException {
+        source.hosts().forEach(this::crash);
+        source.startAll();
+        source.awaitReady();
+        return awaitRetirement();
+    }
+
+    private long awaitRetirement() throws InterruptedException {
+        LongSupplier number = () -> source.hosts()
+                .get(0)
+                .node()
+                .state()
+                .orElseThrow()
+                .retirement()
+                .retired()
+                .latestNumber();
+        world.await("actors are retired", () -> number.getAsLong() > 0);
+        source.settle();
+        return number.getAsLong();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_source_that_is_rolled_back_to_before_a_retirement_erases_nothing(boolean retiresAgain) {
         retirementThreshold = 1;
         withClusters(3, () -> {
             List<SimulatedDiskImage> older = sourceDisks();
             orders(sourceClient).put("late", "paid");
-            source.hosts().forEach(this::crash);
-            source.startAll();
-            source.awaitReady();
-            world.await(
-                    "actors are retired",
-                    () -> source.registry()
-                                    .newestState()
-                                    .orElseThrow()
-                                    .retirement()
-                                    .retired()
-                                    .latestNumber()
-                            > 0);
-            source.settle();
+            orders(sourceClient).put("order-1", "shipped");
+            long retirement = restartSourceUntilRetired();
             runOnce(mirror());
-            retirementThreshold = Integer.MAX_VALUE;
+            retirementThreshold = retiresAgain ? 1 : Integer.MAX_VALUE;
             rollBackSource(older);
+            if (retiresAgain) {
+                assertThat(awaitRetirement()).as("the number is used again").isEqualTo(retirement);
+            }
             sourceClient = world.newMachine().connect(source);
 
             assertBlocked(mirror().to(spareClient), "keeps values that the source lacks");
 
             assertThat(keys(spareClient)).contains("late");
+            assertThat(orders(spareClient).get("order-1")).contains("shipped");
         });
     }
 

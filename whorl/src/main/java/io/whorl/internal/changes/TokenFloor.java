@@ -99,6 +99,11 @@ public final class TokenFloor {
                 .isPresent();
     }
 
+    /** Returns the retirements that the subscriber's node or client knows of. */
+    public RetiredIncarnations knownRetirements() {
+        return retirementsThrough(0).orElseThrow();
+    }
+
     /** Returns true if no token has covered some write that was added before the previous call. */
     public boolean checkOverdue() {
         boolean isOverdue = !due.isEmpty();

@@ -11,6 +11,7 @@ import io.whorl.backup.bucket.ClusterNodes;
 import io.whorl.backup.mirror.MirrorCheckpoint.DueComparison;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.internal.changes.FeedHealth;
 import java.util.List;
 import java.util.Optional;
@@ -44,11 +45,14 @@ final class LossGuard {
     private boolean isUnverified;
 
     private boolean hasLostWrites;
+    private SourceLineage lineage;
     private long notedLosses;
     private long notedRollbacks;
     private boolean seesReports = true;
 
-    LossGuard(BucketOperations source, String bucket, DueComparison atStart, PlantedBugs bugs) {
+    LossGuard(BucketOperations source, String bucket, MirrorCheckpoint checkpoint, PlantedBugs bugs) {
+        DueComparison atStart = checkpoint.comparison();
+        this.lineage = checkpoint.lineage();
         this.source = source;
         this.bucket = bucket;
         this.bugs = bugs;
@@ -96,10 +100,13 @@ final class LossGuard {
         return seesReports;
     }
 
-    /** Returns true if the stream has found lost writes since the previous call. All keys must then be compared. */
-    boolean noteLostWrites(FeedHealth stream) {
+    /** Returns true if the stream or the retirements have shown lost writes since the previous call. All keys must then be compared. */
+    boolean noteLostWrites(FeedHealth stream, RetiredIncarnations retired) {
         long losses = stream.losses();
-        boolean isNew = losses != notedLosses;
+        boolean isNew = losses != notedLosses || lineage.isMissingFrom(retired);
+        if (isNew || retired.latestNumber() > lineage.retirement()) {
+            lineage = SourceLineage.of(retired);
+        }
         notedLosses = losses;
         hasLostWrites |= isNew;
         return isNew;
@@ -128,7 +135,10 @@ final class LossGuard {
         if (bugs.has(PlantedBug.MIRROR_IGNORES_LOST_WRITES)) {
             return false;
         }
-        if (!(hasLostWrites || isUnverified) || mirrored.isListedIn(state.history())) {
+        // After a rollback, a retirement mark may stand for fewer writes than it did when the value was mirrored.
+        boolean isMarkInDoubt =
+                hasLostWrites && mirrored.dot().isEmpty() && state.latest().timestamp() < mirrored.timestamp();
+        if (!(hasLostWrites || isUnverified) || (mirrored.isListedIn(state.history()) && !isMarkInDoubt)) {
             return false;
         }
         boolean isChange = state.isAbsent() ? isDelivered : state.latest().timestamp() >= mirrored.timestamp();
@@ -176,6 +186,10 @@ final class LossGuard {
     void onCompared() {
         isUnverified = false;
         hasLostWrites = false;
+    }
+
+    SourceLineage lineage() {
+        return lineage;
     }
 
     /** Returns what the checkpoint has to say while a comparison is due. */

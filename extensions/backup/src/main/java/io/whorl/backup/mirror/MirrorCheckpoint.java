@@ -15,6 +15,7 @@ import java.util.Arrays;
  * @param owner identifies the session that may save the next checkpoint; empty if none may
  * @param hasLedger whether the {@link WriteLedger} describes the spare's bucket. It is stored as a "+" after the owner, so
  *     an older mirror, which keeps no ledger, clears it when it takes over
+ * @param lineage the history of the source to which the token belongs. It is stored after that "+"
  * @param comparison whether the spare may differ from the source in keys that the stream will not deliver
  * @param token where the stream resumes; empty to start from the beginning
  */
@@ -24,6 +25,7 @@ record MirrorCheckpoint(
         long turn,
         String owner,
         boolean hasLedger,
+        SourceLineage lineage,
         DueComparison comparison,
         String token) {
     static final Codec<MirrorCheckpoint> CODEC = Codec.of(MirrorCheckpoint::encode, MirrorCheckpoint::decode);
@@ -57,7 +59,8 @@ record MirrorCheckpoint(
 
     /** Returns a checkpoint that makes the next session copy and compare everything. */
     static MirrorCheckpoint fromBeginning(String sourceId, String spareId, long turn) {
-        return new MirrorCheckpoint(sourceId, spareId, turn, "", false, DueComparison.UNVERIFIED, "");
+        return new MirrorCheckpoint(
+                sourceId, spareId, turn, "", false, SourceLineage.NONE, DueComparison.UNVERIFIED, "");
     }
 
     /** Returns this checkpoint without its position, so that everything is copied and compared. */
@@ -68,7 +71,11 @@ record MirrorCheckpoint(
     }
 
     MirrorCheckpoint withLedger(boolean isComplete) {
-        return new MirrorCheckpoint(sourceId, spareId, turn, owner, isComplete, comparison, token);
+        return new MirrorCheckpoint(sourceId, spareId, turn, owner, isComplete, lineage, comparison, token);
+    }
+
+    MirrorCheckpoint withLineage(SourceLineage current) {
+        return new MirrorCheckpoint(sourceId, spareId, turn, owner, hasLedger, current, comparison, token);
     }
 
     boolean needsComparison() {
@@ -80,11 +87,19 @@ record MirrorCheckpoint(
     }
 
     MirrorCheckpoint ownedBy(String session, long sessionTurn) {
-        return new MirrorCheckpoint(sourceId, spareId, sessionTurn, session, hasLedger, comparison, token);
+        return new MirrorCheckpoint(sourceId, spareId, sessionTurn, session, hasLedger, lineage, comparison, token);
     }
 
     MirrorCheckpoint at(String nextToken, DueComparison due) {
-        return new MirrorCheckpoint(sourceId, spareId, turn, owner, hasLedger, due, nextToken);
+        return new MirrorCheckpoint(
+                sourceId,
+                spareId,
+                turn,
+                owner,
+                hasLedger,
+                nextToken.isEmpty() ? SourceLineage.NONE : lineage,
+                due,
+                nextToken);
     }
 
     private byte[] encode() {
@@ -94,7 +109,7 @@ record MirrorCheckpoint(
                         sourceId,
                         spareId,
                         String.valueOf(turn),
-                        hasLedger ? owner + WITH_LEDGER : owner,
+                        hasLedger ? owner + WITH_LEDGER + lineage.text() : owner,
                         comparison.word,
                         token)
                 .getBytes(StandardCharsets.UTF_8);
@@ -106,12 +121,14 @@ record MirrorCheckpoint(
             throw new IllegalArgumentException("not a checkpoint of this version's mirror; upgrade the mirror, or"
                     + " delete the bucket's register in '" + CheckpointStore.CHECKPOINTS + "'");
         }
+        int ledger = fields[4].indexOf(WITH_LEDGER);
         return new MirrorCheckpoint(
                 fields[1],
                 fields[2],
                 Long.parseLong(fields[3]),
-                fields[4].replace(WITH_LEDGER, ""),
-                fields[4].endsWith(WITH_LEDGER),
+                ledger < 0 ? fields[4] : fields[4].substring(0, ledger),
+                ledger >= 0,
+                ledger < 0 ? SourceLineage.NONE : SourceLineage.parse(fields[4].substring(ledger + 1)),
                 DueComparison.of(fields[5]),
                 fields[6]);
     }

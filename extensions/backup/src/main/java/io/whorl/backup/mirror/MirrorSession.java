@@ -167,7 +167,7 @@ public final class MirrorSession implements AutoCloseable {
         this.comparison = new SpareComparison(platform, source, spare, new SessionForComparison());
         this.indexes = new MirroredIndexes(RawBucket.withStoredKeys(guard.source(), name, options), spare);
         indexes.copyMissing();
-        this.losses = new LossGuard(guard.source(), name, checkpoint.comparison(), guard.bugs());
+        this.losses = new LossGuard(guard.source(), name, checkpoint, guard.bugs());
         if (checkpoint.needsComparison()) {
             requireNoReportedLoss();
         }
@@ -287,10 +287,12 @@ public final class MirrorSession implements AutoCloseable {
             }
             DueComparison due = dueComparison();
             if (batch.token().isPresent()) {
-                save(checkpoint.at(withUncoveredWrites(batch.token().get()), due));
+                save(checkpoint
+                        .withLineage(losses.lineage())
+                        .at(withUncoveredWrites(batch.token().get()), due));
                 requireFloorReached(now, lag);
             } else if (due != checkpoint.comparison()) {
-                save(checkpoint.at(checkpoint.token(), due));
+                save(checkpoint.withLineage(losses.lineage()).at(checkpoint.token(), due));
             }
             if (isAwaited) {
                 requireUnchangedBuckets();
@@ -529,7 +531,7 @@ public final class MirrorSession implements AutoCloseable {
 
     /** Runs before the batch is written, because a listing after a loss may deliver outdated values. */
     private void noteMissed(ChangeBatch batch) {
-        boolean hasLostWrites = losses.noteLostWrites(health());
+        boolean hasLostWrites = losses.noteLostWrites(health(), fromSource(floor::knownRetirements));
         if (hasLostWrites) {
             comparison.addMissed(key -> true);
         }
