@@ -3,7 +3,7 @@ package io.whorl.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whorl.transport.connection.Backoff;
+import io.whorl.transport.connection.ReconnectDelays;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -47,7 +47,7 @@ class TransportOptionsTest {
 
     @Test
     void backoff_grows_to_the_maximum_and_restarts_after_a_reset() {
-        Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(40));
+        ReconnectDelays backoff = new ReconnectDelays(Duration.ofMillis(10), Duration.ofMillis(40));
         for (int round = 0; round < 3; round++) {
             assertThat(backoff.next()).isBetween(Duration.ofMillis(5), Duration.ofMillis(10));
             assertThat(backoff.next()).isBetween(Duration.ofMillis(10), Duration.ofMillis(20));

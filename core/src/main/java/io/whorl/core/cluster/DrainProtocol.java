@@ -1,6 +1,6 @@
 package io.whorl.core.cluster;
 
-import io.whorl.core.coordinate.PollBackoff;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.ClusterMessage.Goodbye;
 import io.whorl.core.message.ClusterMessage.GoodbyeAck;
@@ -210,7 +210,7 @@ public final class DrainProtocol {
 
     /** Runs a task after the next delay, and passes it that delay. */
     private void retry(long previousNanos, LongConsumer task) {
-        long delayNanos = PollBackoff.nextDelay(previousNanos);
+        long delayNanos = Backoff.POLL.nextDelay(previousNanos);
         context.ports().cluster().schedule(delayNanos, () -> task.accept(delayNanos));
     }
 

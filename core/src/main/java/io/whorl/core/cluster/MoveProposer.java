@@ -1,6 +1,7 @@
 package io.whorl.core.cluster;
 
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
@@ -50,7 +51,7 @@ final class MoveProposer implements MoveReports {
 
     private static final long LEAVING_POLL_NANOS = SECOND / 5;
     private static final long TIMEOUT_NANOS = 5 * SECOND;
-    private static final int MIN_BACKOFF_MILLIS = 100;
+    private static final Backoff BACKOFF = Backoff.ofMillis(100, 3_200);
 
     private final NodeContext context;
     private final ClusterHost cluster;
@@ -173,8 +174,7 @@ final class MoveProposer implements MoveReports {
                 public void onFailure(Failure failure) {
                     failures++;
                     LOG.debug("Node {}: {} was not applied: {}", context.id(), change, failure.detail());
-                    long delay = (long) MIN_BACKOFF_MILLIS << Math.min(5, failures);
-                    onProposalEnded(delay * (SECOND / 1_000) * (4 + random.nextInt(4)) / 4);
+                    onProposalEnded(BACKOFF.delayAfter(failures) * (4 + random.nextInt(4)) / 4);
                 }
             });
             if (change instanceof ClusterChange.AbortMove) {

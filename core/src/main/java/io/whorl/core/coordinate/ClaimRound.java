@@ -1,5 +1,6 @@
 package io.whorl.core.coordinate;
 
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.OrderMessage.Claim;
 import io.whorl.core.message.OrderMessage.ClaimResponse;
@@ -88,7 +89,7 @@ final class ClaimRound implements InFlightRequest {
 
     private void poll() {
         waitedNanos += delayNanos;
-        delayNanos = PollBackoff.nextDelay(delayNanos);
+        delayNanos = Backoff.POLL.nextDelay(delayNanos);
         timer = shard.schedule(delayNanos, this::poll);
         awaited.entrySet().removeIf(entry -> !ask(entry.getKey(), entry.getValue()));
         if (waitedNanos > MAX_UNUSED_NANOS && !role.hasWrites()) {

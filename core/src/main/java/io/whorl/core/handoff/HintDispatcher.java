@@ -1,6 +1,7 @@
 package io.whorl.core.handoff;
 
 import io.whorl.api.NodeEvent;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.congestion.TransferWindow;
 import io.whorl.core.congestion.TransferWindow.WindowShare;
 import io.whorl.core.message.HintMessage;
@@ -64,7 +65,7 @@ public final class HintDispatcher {
     private static final int MAX_BATCH_BYTES = 4 << 20;
     private static final int MIN_WINDOW_BYTES = 8 << 10;
     private static final int TIMEOUT_IN_INTERVALS = 4;
-    private static final int MAX_BACKOFF_DOUBLINGS = 4;
+    private static final int MAX_BACKOFF_FACTOR = 16;
     private static final int MAX_LATE_BATCHES = 8;
     private static final int REREAD_IN_INTERVALS = 16;
 
@@ -469,7 +470,8 @@ public final class HintDispatcher {
         }
 
         private void backOff() {
-            long pause = options.interval() << Math.min(failures, MAX_BACKOFF_DOUBLINGS);
+            long pause =
+                    Backoff.upToFactor(options.interval(), MAX_BACKOFF_FACTOR).delayAfter(failures);
             failures++;
             stepAfter(jittered(pause));
             phase = HandoffPhase.BACKING_OFF;

@@ -2,6 +2,7 @@ package io.whorl.core.membership;
 
 import io.whorl.api.Outcome;
 import io.whorl.core.agreement.AgreementStore;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
@@ -30,9 +31,9 @@ import java.util.Optional;
  */
 final class ChangeQueue implements PaxosParticipant.AgreementListener {
     private static final int MAX_QUEUED_CHANGES = 1_024;
-    private static final int MAX_BACKOFF_DOUBLINGS = 5;
-    /** How often the timeout of an attempt doubles at most after failed attempts. */
-    private static final int MAX_TIMEOUT_DOUBLINGS = 3;
+    private static final int MAX_BACKOFF_FACTOR = 32;
+    /** The timeout of an attempt grows by at most this factor after failed attempts. */
+    private static final int MAX_TIMEOUT_FACTOR = 8;
 
     /** An attempt gets this many round trips to the farthest zone in addition to its timeout, one for each phase. */
     static final int ROUND_TRIPS_PER_ATTEMPT = 2;
@@ -225,7 +226,8 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
         if (!included.isEmpty()) {
             inProposal = included;
             proposed = draft.build();
-            long timeout = attemptTimeout << Math.min(MAX_TIMEOUT_DOUBLINGS, collisions);
+            long timeout =
+                    Backoff.upToFactor(attemptTimeout, MAX_TIMEOUT_FACTOR).delayAfter(collisions);
             agreement.propose(proposed, timeout + ROUND_TRIPS_PER_ATTEMPT * context.maxDistanceNanos());
         }
     }
@@ -241,8 +243,9 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
             return;
         }
         retrying = true;
-        collisions = Math.min(MAX_BACKOFF_DOUBLINGS, collisions + 1);
-        long maxBackoff = Math.max(2, attemptTimeout / 32) << collisions;
+        collisions++;
+        long maxBackoff = Backoff.upToFactor(Math.max(2, attemptTimeout / MAX_BACKOFF_FACTOR), MAX_BACKOFF_FACTOR)
+                .delayAfter(collisions);
         context.schedule(1 + random.nextInt((int) Math.min(Integer.MAX_VALUE, maxBackoff)), () -> {
             retrying = false;
             process();

@@ -1,5 +1,6 @@
 package io.whorl.core.membership;
 
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.membership.Membership.MembershipSettings;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.ClusterMessage.DiscoverCluster;
@@ -167,7 +168,8 @@ final class Discovery {
         logProgress();
         long jitter = random.nextInt((int) Math.min(Integer.MAX_VALUE, 1 + interval / 4));
         context.schedule(interval + jitter, this::poll);
-        interval = Math.min(2 * interval, MAX_INTERVAL_FACTOR * settings.discoveryInterval());
+        interval = Backoff.upToFactor(settings.discoveryInterval(), MAX_INTERVAL_FACTOR)
+                .nextDelay(interval);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.whorl.core.membership;
 
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.Failure;
@@ -193,7 +194,7 @@ final class Relocation {
             settle();
         }
         context.schedule(delay, this::search);
-        delay = Math.min(2 * delay, MAX_INTERVAL_FACTOR * interval);
+        delay = Backoff.upToFactor(interval, MAX_INTERVAL_FACTOR).nextDelay(delay);
     }
 
     private boolean isAnyMemberConnected(ClusterState state) {

@@ -1,5 +1,6 @@
 package io.whorl.core.shard;
 
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.RandomSource;
 import java.util.function.BooleanSupplier;
@@ -15,7 +16,7 @@ final class RepairScheduler {
     /** After this many idle rounds, each delay is twice as long as the previous one. */
     private static final int IDLE_ROUNDS_BEFORE_BACKOFF = 8;
 
-    private static final int MAX_DOUBLINGS = 6;
+    private static final int MAX_BACKOFF_FACTOR = 64;
 
     private final Lane lane;
     private final RandomSource random;
@@ -34,7 +35,8 @@ final class RepairScheduler {
 
     /** Schedules the next round, which in turn schedules its successor. */
     void start() {
-        long delay = interval << Math.max(0, Math.min(MAX_DOUBLINGS, idleRounds - IDLE_ROUNDS_BEFORE_BACKOFF));
+        long delay =
+                Backoff.upToFactor(interval, MAX_BACKOFF_FACTOR).delayAfter(idleRounds - IDLE_ROUNDS_BEFORE_BACKOFF);
         long jitter = random.nextInt((int) Math.min(Integer.MAX_VALUE, 1 + interval / 4));
         timer = lane.schedule(delay + jitter, () -> {
             idleRounds++;

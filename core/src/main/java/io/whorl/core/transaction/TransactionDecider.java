@@ -2,6 +2,7 @@ package io.whorl.core.transaction;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Failure;
 import io.whorl.core.meter.Counter;
@@ -12,9 +13,6 @@ import java.util.function.Consumer;
 
 /** Learns how a transaction has ended, and aborts the transaction if it stays pending for too long. */
 final class TransactionDecider {
-    private static final long MIN_POLL_NANOS = 500_000L;
-    private static final long MAX_POLL_NANOS = 50_000_000L;
-
     private final TransactionContext context;
     private final RegisterAddress transaction;
     private final long graceNanos;
@@ -22,7 +20,7 @@ final class TransactionDecider {
     private final Consumer<Decision> onDecided;
     private final Consumer<Failure> onFailure;
     private final long startedAt;
-    private long pollNanos = MIN_POLL_NANOS;
+    private long pollNanos = Backoff.POLL.minNanos();
 
     /**
      * A transaction that is no longer pending.
@@ -73,7 +71,7 @@ final class TransactionDecider {
             abort(ObservedVersion.of(current), record.withStatus(TransactionStatus.ABORTED));
         } else {
             context.schedule(pollNanos, this::begin);
-            pollNanos = Math.min(MAX_POLL_NANOS, 2 * pollNanos);
+            pollNanos = Backoff.POLL.nextDelay(pollNanos);
         }
     }
 

@@ -51,7 +51,7 @@ public final class Dialer {
     private final Carrier carrier;
     private final TransportOptions options;
     private final DialerOwner owner;
-    private final Backoff backoff;
+    private final ReconnectDelays backoff;
     private volatile Address address;
     /** The number of IP addresses that the host name resolves to. */
     private volatile int addressCount = 1;
@@ -74,7 +74,7 @@ public final class Dialer {
         this.options = options;
         this.address = address;
         this.owner = owner;
-        this.backoff = new Backoff(options.backoffMin(), options.backoffMax());
+        this.backoff = new ReconnectDelays(options.backoffMin(), options.backoffMax());
     }
 
     Address address() {

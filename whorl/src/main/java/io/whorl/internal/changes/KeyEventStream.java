@@ -12,6 +12,7 @@ import io.whorl.core.changes.FollowPosition;
 import io.whorl.core.changes.FollowScope;
 import io.whorl.core.changes.KeyChange;
 import io.whorl.core.changes.ListingCause;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
@@ -58,8 +59,8 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     private static final long NOT_FAILING = Long.MIN_VALUE;
 
-    private static final long MIN_RETRY_NANOS = 100_000_000L;
-    private static final long MAX_RETRY_NANOS = 5_000_000_000L;
+    private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(100, 5_000);
+    private static final Backoff BLOCKED_BACKOFF = new Backoff(RETRY_BACKOFF.minNanos(), CHECKPOINT_NANOS);
     private static final int READS_PER_RETRY = 256;
 
     private final FollowedBucket<K, V> bucket;
@@ -85,7 +86,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     private final AtomicReference<List<byte[]>> blockingKeys = new AtomicReference<>(List.of());
     private final List<RetryWait> retryWaits = new ArrayList<>();
-    private long retryNanos = MIN_RETRY_NANOS;
+    private long retryNanos = RETRY_BACKOFF.minNanos();
     private boolean retryScheduled;
 
     /** Since when the subscriber has, without a break, been due some change or {@code Missed} for which it has thrown. */
@@ -360,8 +361,7 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
                 }
             }
         }
-        retryNanos =
-                failed.size() < before || before == 0 ? MIN_RETRY_NANOS : Math.min(MAX_RETRY_NANOS, 2 * retryNanos);
+        retryNanos = RETRY_BACKOFF.nextDelay(failed.size() < before || before == 0 ? 0 : retryNanos);
         updateFailingSince();
         onCheckpointDue();
     }
@@ -398,9 +398,9 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
 
     /** Blocks the feed, and repeats an attempt after growing pauses, for as long as the condition holds. */
     private void blockWhile(BooleanSupplier condition, Runnable attempt) {
-        for (long pause = MIN_RETRY_NANOS;
+        for (long pause = BLOCKED_BACKOFF.minNanos();
                 condition.getAsBoolean() && feed.isRunning();
-                pause = Math.min(CHECKPOINT_NANOS, 2 * pause)) {
+                pause = BLOCKED_BACKOFF.nextDelay(pause)) {
             try {
                 if (!platform.await(closed, pause)) {
                     attempt.run();

@@ -4,6 +4,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Difference;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Subscription;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.Arrays;
@@ -32,8 +33,7 @@ import org.slf4j.LoggerFactory;
 final class ViewSubscription<K, V> implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(ViewSubscription.class);
 
-    private static final long MIN_RETRY_NANOS = 100_000_000L;
-    private static final long MAX_RETRY_NANOS = 5_000_000_000L;
+    private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(100, 5_000);
 
     /** {@link #awaitHandled} gives up on a subscriber that has been in one call, or has been failing, for this long. */
     private static final long STUCK_NANOS = 5_000_000_000L;
@@ -140,7 +140,7 @@ final class ViewSubscription<K, V> implements Subscription {
             if (!awaitingRetry.isEmpty() && now - retryAt >= 0 && endReason == null) {
                 awaitingRetry.values().forEach(failed -> enqueue(ready, failed.at(++lastSequence)));
                 awaitingRetry.clear();
-                retryNanos = Math.min(MAX_RETRY_NANOS, 2 * retryNanos);
+                retryNanos = RETRY_BACKOFF.nextDelay(retryNanos);
             }
             Iterator<PendingDifference<K, V>> queue = ready.values().iterator();
             if (queue.hasNext()) {
@@ -202,7 +202,7 @@ final class ViewSubscription<K, V> implements Subscription {
             long now = platform.nanoTime();
             if (failing.isEmpty()) {
                 failingSince = now;
-                retryNanos = MIN_RETRY_NANOS;
+                retryNanos = RETRY_BACKOFF.minNanos();
             }
             if (awaitingRetry.isEmpty()) {
                 retryAt = now + retryNanos;

@@ -11,17 +11,16 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Scan;
 import io.whorl.api.WhorlException;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.field.TermCodec;
 import io.whorl.core.message.CandidateRange;
 import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 
 /** The handle of an index, with the bounds that the caller has set. */
 record IndexHandle<T, K, V>(IndexField<T> field, IndexQuery<K, V> query) implements Index<T, K, V> {
-    private static final long MIN_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
-    private static final long MAX_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    private static final Backoff POLL_BACKOFF = Backoff.ofMillis(5, 250);
 
     /** A longer timeout is as good as none, and would overflow in sums of nanoseconds. */
     private static final Duration MAX_WAIT = Duration.ofDays(36_500);
@@ -75,7 +74,7 @@ record IndexHandle<T, K, V>(IndexField<T> field, IndexQuery<K, V> query) impleme
         long deadline = platform.nanoTime() + (timeout.compareTo(MAX_WAIT) < 0 ? timeout : MAX_WAIT).toNanos();
         int built = 0;
         WhorlException lastFailure = null;
-        long pauseNanos = MIN_POLL_NANOS;
+        long pauseNanos = POLL_BACKOFF.minNanos();
         long left = timeout.isZero() ? Long.MAX_VALUE : Math.max(1, deadline - platform.nanoTime());
         for (; left > 0; left = deadline - platform.nanoTime()) {
             try {
@@ -91,7 +90,7 @@ record IndexHandle<T, K, V>(IndexField<T> field, IndexQuery<K, V> query) impleme
                 return;
             }
             pause(platform, Math.min(pauseNanos, deadline - platform.nanoTime()));
-            pauseNanos = Math.min(MAX_POLL_NANOS, 2 * pauseNanos);
+            pauseNanos = POLL_BACKOFF.nextDelay(pauseNanos);
         }
         throw notBuilt(timeout, built, lastFailure);
     }

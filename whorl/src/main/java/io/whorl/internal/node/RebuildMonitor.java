@@ -1,5 +1,6 @@
 package io.whorl.internal.node;
 
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.node.NodeMonitor;
 import io.whorl.core.ring.Member;
 import io.whorl.core.spi.Lane;
@@ -20,8 +21,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RebuildMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(RebuildMonitor.class);
-    private static final long MIN_POLL_NANOS = 10_000_000L;
-    private static final long MAX_POLL_NANOS = 250_000_000L;
+    private static final Backoff POLL_BACKOFF = Backoff.ofMillis(10, 250);
     /**
      * How long to wait without progress while a member is unreachable. If the rebuild needs that member, it could stall
      * for days.
@@ -59,7 +59,7 @@ final class RebuildMonitor {
         AtomicInteger opening = new AtomicInteger(lanes);
         Runnable startPolling = () -> {
             if (started.compareAndSet(false, true)) {
-                poll(MIN_POLL_NANOS);
+                poll(POLL_BACKOFF.minNanos());
             }
         };
         Lane.Timer timeoutTimer = lane.schedule(Math.max(1, deadline - lane.nanoTime()), startPolling);
@@ -106,7 +106,7 @@ final class RebuildMonitor {
             done.run();
             return;
         }
-        lane.schedule(delayNanos, () -> poll(Math.min(MAX_POLL_NANOS, 2 * delayNanos)));
+        lane.schedule(delayNanos, () -> poll(POLL_BACKOFF.nextDelay(delayNanos)));
     }
 
     static boolean allMembersReachable(NodeMonitor node, ClusterState state) {

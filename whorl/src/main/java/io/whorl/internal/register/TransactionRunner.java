@@ -5,6 +5,7 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.Transaction;
 import io.whorl.api.WhorlException;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.internal.lane.StackProbe;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestDispatcher;
@@ -32,7 +33,6 @@ public final class TransactionRunner {
     private final Platform platform;
     private final TransactionRequests requests;
     private int conflicts;
-    private int backoffFactor = 1;
 
     private TransactionRunner(RequestDispatcher dispatcher, long timeoutNanos) {
         this.platform = dispatcher.platform();
@@ -125,7 +125,6 @@ public final class TransactionRunner {
     /** Gives up if another attempt would hardly fit, because a commit that meets the deadline has an unknown outcome. */
     private void backOff(long attemptNanos) {
         conflicts++;
-        backoffFactor = Math.min(MAX_BACKOFF_FACTOR, 2 * backoffFactor);
         long spareNanos = requests.remainingNanos() - Math.min(MAX_BACKOFF_NANOS, 2 * attemptNanos);
         if (spareNanos <= 0) {
             throw requests.timedOut(
@@ -133,7 +132,8 @@ public final class TransactionRunner {
                             + " met other changes of the registers, or a backup. Reduce the number of callers that change the same"
                             + " registers, make the body faster, or raise the timeout");
         }
-        long limit = Math.min(MAX_BACKOFF_NANOS, backoffFactor * Math.max(MIN_BACKOFF_NANOS, attemptNanos));
+        Backoff backoff = Backoff.upToFactor(Math.max(MIN_BACKOFF_NANOS, attemptNanos), MAX_BACKOFF_FACTOR);
+        long limit = Math.min(MAX_BACKOFF_NANOS, backoff.delayAfter(conflicts));
         try {
             platform.sleep(1 + platform.random().nextLong(Math.min(limit, spareNanos)));
         } catch (InterruptedException e) {

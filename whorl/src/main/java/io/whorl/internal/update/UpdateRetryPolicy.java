@@ -5,7 +5,7 @@ import io.whorl.api.OverloadedException;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.WhorlException;
-import io.whorl.core.coordinate.PollBackoff;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.internal.platform.Platform;
 import java.util.OptionalLong;
@@ -22,8 +22,7 @@ import java.util.concurrent.TimeUnit;
  * than the timeout therefore gets its result written, unless another caller changes the key in the meantime.
  */
 final class UpdateRetryPolicy {
-    private static final long INITIAL_BACKOFF_NANOS = 2_000_000L;
-    private static final long MAX_BACKOFF_NANOS = 100_000_000L;
+    private static final Backoff BACKOFF = Backoff.ofMillis(2, 100);
 
     /**
      * Another write is attempted only if the remaining time exceeds the slowest write so far by this factor, so that it
@@ -33,7 +32,7 @@ final class UpdateRetryPolicy {
 
     private final Platform platform;
     private long deadline;
-    private long backoffNanos = INITIAL_BACKOFF_NANOS;
+    private long backoffNanos = BACKOFF.minNanos();
     private boolean called;
     private long sentAt;
     private long slowestWriteNanos;
@@ -110,7 +109,7 @@ final class UpdateRetryPolicy {
                 || TimeUnit.MILLISECONDS.toNanos(ageMillis) >= UpdateFences.MAX_FENCE_NANOS) {
             return OptionalLong.empty();
         }
-        siblingDelayNanos = PollBackoff.nextDelay(siblingDelayNanos);
+        siblingDelayNanos = Backoff.POLL.nextDelay(siblingDelayNanos);
         return OptionalLong.of(siblingDelayNanos);
     }
 
@@ -121,13 +120,13 @@ final class UpdateRetryPolicy {
 
     /** Returns true if an earlier attempt has failed. */
     boolean isRetrying() {
-        return backoffNanos > INITIAL_BACKOFF_NANOS;
+        return backoffNanos > BACKOFF.minNanos();
     }
 
     /** Returns the backoff in nanoseconds, and doubles it for the next call. */
     long nextBackoff() {
         long current = backoffNanos;
-        backoffNanos = Math.min(MAX_BACKOFF_NANOS, backoffNanos * 2);
+        backoffNanos = BACKOFF.nextDelay(backoffNanos);
         return current;
     }
 }

@@ -1,9 +1,9 @@
 package io.whorl.core.coordinate.read;
 
 import io.whorl.api.Outcome;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.coordinate.HandoverCheck;
 import io.whorl.core.coordinate.InFlightRequest;
-import io.whorl.core.coordinate.OverloadBackoff;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
@@ -158,7 +158,7 @@ public final class CandidateScan implements InFlightRequest {
 
     private void backOff() {
         backingOff = true;
-        backoffNanos = OverloadBackoff.nextDelay(backoffNanos);
+        backoffNanos = Backoff.OVERLOAD.nextDelay(backoffNanos);
         timer.cancel();
         timer = shard.schedule(backoffNanos, this::restart);
     }
@@ -339,7 +339,7 @@ public final class CandidateScan implements InFlightRequest {
             } else if (isStuck && range.isProbe() && quorum.isUnbuilt()) {
                 quorums.remove();
             } else if (isStuck && !backingOff) {
-                if (!quorum.isWorthRetrying(OverloadBackoff.nextDelay(backoffNanos))) {
+                if (!quorum.isWorthRetrying(Backoff.OVERLOAD.nextDelay(backoffNanos))) {
                     fail(rejection(quorum));
                     return;
                 }

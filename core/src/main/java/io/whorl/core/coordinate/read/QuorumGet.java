@@ -3,11 +3,11 @@ package io.whorl.core.coordinate.read;
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.coordinate.FallbackOrder;
 import io.whorl.core.coordinate.HandoverCheck;
 import io.whorl.core.coordinate.InFlightRequest;
 import io.whorl.core.coordinate.KeySlots;
-import io.whorl.core.coordinate.OverloadBackoff;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
@@ -582,7 +582,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
                 || (catchingUp != null
                         && !isZoneRead()
                         && CatchUpForecast.isWorthWaiting(
-                                shard, params, catchingUp, OverloadBackoff.nextDelay(backoffNanos)));
+                                shard, params, catchingUp, Backoff.OVERLOAD.nextDelay(backoffNanos)));
     }
 
     /** Restarts the read after a backoff. */
@@ -594,7 +594,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         if (timer != null) {
             timer.cancel();
         }
-        backoffNanos = OverloadBackoff.nextDelay(backoffNanos);
+        backoffNanos = Backoff.OVERLOAD.nextDelay(backoffNanos);
         timer = shard.schedule(backoffNanos, this::restart);
     }
 

@@ -3,9 +3,9 @@ package io.whorl.core.coordinate.read;
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.coordinate.HandoverCheck;
 import io.whorl.core.coordinate.InFlightRequest;
-import io.whorl.core.coordinate.OverloadBackoff;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
@@ -465,7 +465,7 @@ public final class QuorumScan implements InFlightRequest {
     }
 
     private void backOffOrFail() {
-        backoffNanos = OverloadBackoff.nextDelay(backoffNanos);
+        backoffNanos = Backoff.OVERLOAD.nextDelay(backoffNanos);
         if (overloaded
                 || (catchingUp != null && CatchUpForecast.isWorthWaiting(shard, params, catchingUp, backoffNanos))) {
             backingOff = true;

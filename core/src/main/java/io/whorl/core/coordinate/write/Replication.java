@@ -3,8 +3,8 @@ package io.whorl.core.coordinate.write;
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.coordinate.InFlightRequest;
-import io.whorl.core.coordinate.OverloadBackoff;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
@@ -505,7 +505,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         }
         overloaded = new ArrayList<>(List.of(node));
         long attempt = number;
-        backoffNanos = OverloadBackoff.nextDelay(backoffNanos);
+        backoffNanos = Backoff.OVERLOAD.nextDelay(backoffNanos);
         shard.schedule(backoffNanos, () -> {
             if (attempt == number && phase != ReplicationPhase.FINISHED) {
                 retryOverloaded();

@@ -1,7 +1,7 @@
 package io.whorl.core.coordinate.write;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.coordinate.PollBackoff;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
@@ -57,7 +57,7 @@ final class WritePause implements WaitingRequest {
     }
 
     private void pollLater() {
-        delayNanos = PollBackoff.nextDelay(delayNanos);
+        delayNanos = Backoff.POLL.nextDelay(delayNanos);
         shard.schedule(delayNanos, this::poll);
     }
 

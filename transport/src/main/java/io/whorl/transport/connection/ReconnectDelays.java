@@ -1,23 +1,22 @@
 package io.whorl.transport.connection;
 
+import io.whorl.core.congestion.Backoff;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** Exponential backoff with jitter, for the attempts to connect to one address. Not thread-safe. */
-public final class Backoff {
-    private final Duration min;
-    private final Duration max;
+public final class ReconnectDelays {
+    private final Backoff backoff;
     private long nextNanos;
 
-    public Backoff(Duration min, Duration max) {
-        this.min = min;
-        this.max = max;
+    public ReconnectDelays(Duration min, Duration max) {
+        this.backoff = new Backoff(min.toNanos(), max.toNanos());
         reset();
     }
 
     /** Restarts from the minimum delay. */
     public void reset() {
-        nextNanos = min.toNanos();
+        nextNanos = backoff.minNanos();
     }
 
     /**
@@ -26,7 +25,7 @@ public final class Backoff {
      */
     public Duration next() {
         long pause = nextNanos;
-        nextNanos = Math.min(max.toNanos(), 2 * nextNanos);
+        nextNanos = backoff.nextDelay(nextNanos);
         return Duration.ofNanos(pause - ThreadLocalRandom.current().nextLong(pause / 2 + 1));
     }
 }
