@@ -29,6 +29,7 @@ open module io.whorl {
     exports io.whorl.internal.platform;
     exports io.whorl.internal.raw;
     exports io.whorl.internal.register;
+    exports io.whorl.internal.request;
     exports io.whorl.internal.scan;
     exports io.whorl.internal.status;
 }

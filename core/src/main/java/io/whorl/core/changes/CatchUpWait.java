@@ -119,7 +119,7 @@ final class CatchUpWait {
     }
 
     private void onFailure(PartitionFollower partition, Failure failure) {
-        if (Follower.isTransient(failure)) {
+        if (Follower.isRetried(failure)) {
             retry(partition, failure.detail());
         } else {
             onEnd.accept(this);

@@ -145,7 +145,7 @@ public final class Follower {
                     taken.run();
                 },
                 failure -> {
-                    if (isTransient(failure) && deadline - lane.nanoTime() > 0) {
+                    if (isRetried(failure) && deadline - lane.nanoTime() > 0) {
                         retry(partition, () -> takePosition(partition, deadline, started, taken));
                     } else {
                         stop();
@@ -154,12 +154,10 @@ public final class Follower {
                 });
     }
 
-    /** Returns true if the failure is likely to pass without the help of an operator. */
-    public static boolean isTransient(Failure failure) {
-        return switch (failure.kind()) {
-            case BUCKET_MISMATCH, ACCESS_DENIED, CHANGE_REFUSED, INVALID -> false;
-            default -> true;
-        };
+    /** Returns true if the failure is transient, or concerns one node's disk, so that another replica can serve. */
+    public static boolean isRetried(Failure failure) {
+        FailureType kind = failure.kind();
+        return kind.isTransient() || kind == FailureType.STORAGE_FULL || kind == FailureType.STORAGE_FAILURE;
     }
 
     /** Stops the follower. Can be called on any thread. */

@@ -96,6 +96,23 @@ public sealed interface Failure {
         /** A client lacks a permission. Never sent between nodes. */
         ACCESS_DENIED,
         /** A client has sent an invalid request. Never sent between nodes. */
-        INVALID
+        INVALID;
+
+        /**
+         * Returns true if a failure of this type can pass without an operator, so that a retry is worthwhile. A closed node
+         * counts, because a client reports a member that has stopped in this way, and another member can take its place.
+         */
+        public boolean isTransient() {
+            return switch (this) {
+                case QUORUM_UNAVAILABLE, REPLICAS_FAILED, TIMED_OUT, OVERLOADED, NODE_CLOSED -> true;
+                case STORAGE_FULL,
+                        VALUE_TOO_LARGE,
+                        BUCKET_MISMATCH,
+                        CHANGE_REFUSED,
+                        STORAGE_FAILURE,
+                        ACCESS_DENIED,
+                        INVALID -> false;
+            };
+        }
     }
 }

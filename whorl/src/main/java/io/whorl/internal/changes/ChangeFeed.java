@@ -209,7 +209,7 @@ public final class ChangeFeed implements AutoCloseable {
 
             @Override
             public void onFailure(Failure failure) {
-                if (Follower.isTransient(failure)) {
+                if (Follower.isRetried(failure)) {
                     callback.onSuccess(null);
                 } else {
                     callback.onFailure(failure);

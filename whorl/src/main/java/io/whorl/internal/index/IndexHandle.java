@@ -4,9 +4,6 @@ import io.whorl.api.DurationText;
 import io.whorl.api.Index;
 import io.whorl.api.IndexField;
 import io.whorl.api.Outcome;
-import io.whorl.api.OverloadedException;
-import io.whorl.api.QuorumUnavailableException;
-import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Scan;
@@ -15,6 +12,7 @@ import io.whorl.core.congestion.Backoff;
 import io.whorl.core.field.TermCodec;
 import io.whorl.core.message.CandidateRange;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.TransientFailures;
 import java.time.Duration;
 import java.util.Objects;
 
@@ -80,10 +78,10 @@ record IndexHandle<T, K, V>(IndexField<T> field, IndexQuery<K, V> query) impleme
             try {
                 built = builtPartitions(Math.min(left, query.view().readNanos()));
                 lastFailure = null;
-            } catch (QuorumUnavailableException
-                    | ReplicasFailedException
-                    | OverloadedException
-                    | RequestTimedOutException e) {
+            } catch (WhorlException e) {
+                if (!TransientFailures.isTransient(e, query.view().requests())) {
+                    throw e;
+                }
                 lastFailure = e;
             }
             if (built == query.partitions().size()) {

@@ -5,19 +5,15 @@ import io.whorl.api.DurationText;
 import io.whorl.api.Held;
 import io.whorl.api.Lock;
 import io.whorl.api.LockHeldException;
-import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
-import io.whorl.api.OverloadedException;
-import io.whorl.api.QuorumUnavailableException;
-import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
-import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.register.LocalLockTurns.LockName;
 import io.whorl.internal.request.RequestDispatcher;
+import io.whorl.internal.request.TransientFailures;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -251,13 +247,7 @@ final class LockAcquisition {
 
     /** Throws the failure, unless a later attempt may succeed. */
     private Unanswered unanswered(WhorlException failure, boolean mayHaveAcquired) {
-        boolean mayPass = failure instanceof QuorumUnavailableException
-                || failure instanceof RequestTimedOutException
-                || failure instanceof OverloadedException
-                || failure instanceof ReplicasFailedException
-                // A client also gets this exception from the members that it calls.
-                || failure instanceof NodeClosedException && !requests.isClosed();
-        if (!mayPass) {
+        if (!TransientFailures.isTransient(failure, requests)) {
             throw failure;
         }
         return new Unanswered(failure, mayHaveAcquired);

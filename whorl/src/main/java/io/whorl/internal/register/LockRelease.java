@@ -181,18 +181,17 @@ final class LockRelease<V> {
     private void retry(Failure failure) {
         LOG.debug("Lock '{}' could not be released: {}", key, failure.detail());
         lastFailure = failure;
-        boolean retries = switch (failure.kind()) {
-            case QUORUM_UNAVAILABLE, NODE_CLOSED -> !requests.isClosed();
-            case TIMED_OUT, OVERLOADED, REPLICAS_FAILED -> true;
-            default -> false;
-        };
-        retries &= retryUntil - platform.nanoTime() > 0;
+        boolean isUnreachable =
+                failure.kind() == FailureType.QUORUM_UNAVAILABLE || failure.kind() == FailureType.NODE_CLOSED;
+        boolean retries = failure.kind().isTransient()
+                && !(isUnreachable && requests.isClosed())
+                && retryUntil - platform.nanoTime() > 0;
         if (retries) {
             requests.onTimer(urgentUntil - platform.nanoTime() > 0 ? RETRY_DELAY_NANOS : SLOW_CHECK_NANOS, this::read);
         } else {
             ended.complete(null);
         }
-        if (failure.kind() == FailureType.QUORUM_UNAVAILABLE || failure.kind() == FailureType.NODE_CLOSED) {
+        if (isUnreachable) {
             settled.complete(null);
         }
     }

@@ -270,7 +270,7 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
 
     /** Returns the backoff before the key is read again, or throws the failure if it is not retried. */
     private UpdateStep<R> retryAfter(RuntimeException failure) {
-        if (failure instanceof WhorlException known && retryPolicy.mayRetry(known)) {
+        if (failure instanceof WhorlException known && retryPolicy.mayRetry(known, view.requests())) {
             return new BackoffStep<>(retryPolicy.nextBackoff(), forCaller(failure), KeyReadStep::new);
         }
         throw forCaller(failure);

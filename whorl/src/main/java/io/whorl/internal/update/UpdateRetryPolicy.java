@@ -1,13 +1,12 @@
 package io.whorl.internal.update;
 
 import io.whorl.api.Outcome;
-import io.whorl.api.OverloadedException;
-import io.whorl.api.QuorumUnavailableException;
-import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.congestion.Backoff;
 import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.RequestDispatcher;
+import io.whorl.internal.request.TransientFailures;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -88,11 +87,10 @@ final class UpdateRetryPolicy {
     }
 
     /** Returns true if the update should retry after this failure, once {@link #nextBackoff} has passed. */
-    boolean mayRetry(WhorlException failure) {
-        boolean isTransient = failure instanceof QuorumUnavailableException
-                || failure instanceof ReplicasFailedException
-                || failure instanceof OverloadedException;
-        return isTransient && failure.outcome() == Outcome.NOT_APPLIED && deadline - platform.nanoTime() > backoffNanos;
+    boolean mayRetry(WhorlException failure, RequestDispatcher requests) {
+        return TransientFailures.isTransient(failure, requests)
+                && failure.outcome() == Outcome.NOT_APPLIED
+                && deadline - platform.nanoTime() > backoffNanos;
     }
 
     /**

@@ -1,11 +1,12 @@
 package io.whorl.backup.bucket;
 
+import io.whorl.api.NodeClosedException;
+import io.whorl.api.Outcome;
 import io.whorl.api.OverloadedException;
 import io.whorl.api.QuorumUnavailableException;
-import io.whorl.api.ReplicasFailedException;
-import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.TransientFailures;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -21,7 +22,13 @@ public final class RequestRetrier {
     private RequestRetrier() {}
 
     public static <T> T retry(Supplier<T> request) {
-        return retryIf(Platform.system(), request, failure -> true);
+        return retryIf(
+                Platform.system(), request, failure -> TransientFailures.isTransient(failure) && !isClosed(failure));
+    }
+
+    /** A closed node or client rejects a request before it begins. A member that stops during the request does not. */
+    private static boolean isClosed(WhorlException failure) {
+        return failure instanceof NodeClosedException && failure.outcome() == Outcome.NOT_APPLIED;
     }
 
     /**
@@ -37,10 +44,7 @@ public final class RequestRetrier {
         while (true) {
             try {
                 return request.get();
-            } catch (OverloadedException
-                    | QuorumUnavailableException
-                    | ReplicasFailedException
-                    | RequestTimedOutException e) {
+            } catch (WhorlException e) {
                 if (!isRetried.test(e) || platform.nanoTime() - deadline > 0) {
                     throw e;
                 }

@@ -11,6 +11,7 @@ import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.StorageFailureException;
 import io.whorl.api.StorageFullException;
 import io.whorl.api.WhorlException;
+import io.whorl.internal.request.TransientFailures;
 import java.util.Comparator;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -30,18 +31,10 @@ public final class MirrorFailures {
 
     private MirrorFailures() {}
 
-    /** Returns true for the failures of an outage. A client reports a lost connection as a closed node. */
+    /** Returns true for the failures of an outage of either cluster. */
     public static boolean isTransient(Throwable failure) {
-        if (failure instanceof MirrorSourceException ofSource) {
-            return isTransient(ofSource.failure());
-        } else if (failure instanceof PartialFailureException partial) {
-            return partial.failures().values().stream().allMatch(MirrorFailures::isTransient);
-        }
-        return failure instanceof OverloadedException
-                || failure instanceof QuorumUnavailableException
-                || failure instanceof ReplicasFailedException
-                || failure instanceof RequestTimedOutException
-                || failure instanceof NodeClosedException;
+        return TransientFailures.isTransient(
+                failure instanceof MirrorSourceException ofSource ? ofSource.failure() : failure);
     }
 
     /** Returns a failure as text for an operator. The text of a failed request names its cluster. */
