@@ -4,9 +4,9 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The planted bugs that are enabled on a node: none in production, and at most one in a test.
+ * The planted bugs that are enabled on a node: at most one on a simulated node, and none on any other.
  *
- * <p>Code in core checks for a bug in exactly one way, with a guard on a line of its own:
+ * <p>Code in core checks for a bug in exactly one way, with a guard:
  *
  * <pre>{@code
  * if (bugs.has(PlantedBug.NO_FILL)) {
@@ -15,8 +15,9 @@ import java.util.Optional;
  * return stripped.fill(seen);
  * }</pre>
  *
- * <p>The guard has no negation, no second condition and no {@code else}. A reader who skips every such block reads the
- * correct algorithm. A bug that needs more than a few lines lives in a class of its own, which the guard calls.
+ * <p>The guard begins with the bug, may narrow it with {@code &&}, and has no {@code else}. A reader who skips every such
+ * block reads the correct algorithm. The block has one statement, apart from a final {@code return}. A longer wrong
+ * algorithm lives in a class whose name begins with {@code Planted}.
  */
 public final class PlantedBugs {
 

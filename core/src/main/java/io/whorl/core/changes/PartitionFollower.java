@@ -189,10 +189,8 @@ final class PartitionFollower {
             return Optional.empty(); // the key may be lost, not deleted
         }
         ReadResult state = ReadResult.of(record.fill(page.seen()), options, page::clusterMillis);
-        if (bugs.has(PlantedBug.REDELIVERY_BLOCKED_BY_GAP)) {
-            if (!state.history().containsAll(position)) {
-                return Optional.empty();
-            }
+        if (bugs.has(PlantedBug.REDELIVERY_BLOCKED_BY_GAP) && !state.history().containsAll(position)) {
+            return Optional.empty();
         }
         // The follower would not notice the loss of a value that is not in its position.
         return state.siblings().stream().allMatch(sibling -> position.contains(sibling.dot()))

@@ -259,10 +259,9 @@ public final class DataLossReporter {
     void onStateChanged(ClusterState before, ClusterState newer) {
         for (LastCopies.LostPartitions lost :
                 before == null ? LastCopies.in(newer) : LastCopies.between(before, newer)) {
-            if (bugs.has(PlantedBug.LOSS_HIDDEN_BY_RETIRING)) {
-                if (!newer.layout().formerReplicas().isEmpty()) {
-                    continue;
-                }
+            if (bugs.has(PlantedBug.LOSS_HIDDEN_BY_RETIRING)
+                    && !newer.layout().formerReplicas().isEmpty()) {
+                continue;
             }
             if (!store.contains(lost)) {
                 toDataLoss(lost, CopiesLeft.NONE).ifPresent(loss -> {

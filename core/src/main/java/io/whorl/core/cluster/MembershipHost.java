@@ -261,10 +261,8 @@ public final class MembershipHost implements MembershipContext {
 
     @Override
     public OptionalInt level(NodeId other) {
-        if (bugs.has(PlantedBug.LEVEL_RAISED_UNASKED)) {
-            if (context.state().isPresent()) {
-                return OptionalInt.of(ClusterLevel.LATEST);
-            }
+        if (bugs.has(PlantedBug.LEVEL_RAISED_UNASKED) && context.state().isPresent()) {
+            return OptionalInt.of(ClusterLevel.LATEST);
         }
         return other.equals(context.id())
                 ? OptionalInt.of(context.options().get(NodeOptions.LEVEL))

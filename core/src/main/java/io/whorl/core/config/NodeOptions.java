@@ -6,6 +6,7 @@ import static io.whorl.core.config.ConfigOption.positive;
 
 import io.whorl.api.DurationText;
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.handoff.HintOptions;
 import io.whorl.core.keyindex.KeyIndexLimits;
 import io.whorl.core.liveness.LivenessSettings;
@@ -14,6 +15,7 @@ import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.SkippedTime;
 import java.time.Duration;
 import java.util.List;
@@ -195,10 +197,15 @@ public final class NodeOptions {
     /** The time that a test has skipped. Only the testkit sets it. */
     public static final ConfigOption<SkippedTime> SKIPPED_TIME = of("skippedTime", SkippedTime.NONE);
 
-    /** A deliberate bug in the protocol. Only tests of the checkers set it. */
+    /** A deliberate bug in the protocol. Read it through {@link #plantedBugs}. */
     public static final ConfigOption<PlantedBug> PLANTED_BUG = ConfigOption.optional("plantedBug");
 
     private NodeOptions() {}
+
+    /** Returns the bugs of the node or client that runs on the lane: none unless it is simulated, whatever its options say. */
+    public static PlantedBugs plantedBugs(Config config, Lane lane) {
+        return lane.isSimulated() ? PlantedBugs.of(config.find(PLANTED_BUG)) : PlantedBugs.NONE;
+    }
 
     /** Returns {@link #FOUNDING_NODES} if it is set, and otherwise the number of contact points, but at least 1. */
     public static int foundingNodes(Config config) {

@@ -109,11 +109,9 @@ final class RegisterExecution implements WriterTask {
         if (bugs.has(PlantedBug.WRITER_TRUSTS_ITSELF)) {
             known = known == null ? TermWriter.KnownVersion.of(writer.localRecord(key)) : known;
         }
-        if (bugs.has(PlantedBug.WRITER_ANSWERS_ALONE)) {
-            if (known != null && request.type() == RegisterOperationType.GET) {
-                respondWith(writer.localRecord(key));
-                return;
-            }
+        if (bugs.has(PlantedBug.WRITER_ANSWERS_ALONE) && known != null && request.type() == RegisterOperationType.GET) {
+            respondWith(writer.localRecord(key));
+            return;
         }
         if (known != null && !context.isExpired(known.attributes()) && conditionHolds(known)) {
             change(known);
@@ -161,11 +159,10 @@ final class RegisterExecution implements WriterTask {
     private boolean conditionHolds(TermWriter.KnownVersion known) {
         boolean isExpectedValue = !known.removed() && known.version() == request.expected();
         PlantedBugs bugs = context.bugs();
-        if (bugs.has(PlantedBug.PUT_OVER_INTENT)) {
-            if (request.type() == RegisterOperationType.PUT_IF_ABSENT
-                    && known.attributes().intent()) {
-                return true;
-            }
+        if (bugs.has(PlantedBug.PUT_OVER_INTENT)
+                && request.type() == RegisterOperationType.PUT_IF_ABSENT
+                && known.attributes().intent()) {
+            return true;
         }
         return switch (request.type()) {
             case PUT_IF_ABSENT, SWAP_ABSENT -> known.removed() && isWithinBound(known);

@@ -174,11 +174,7 @@ final class ExpirySweeper {
             return;
         }
         if (bugs.has(PlantedBug.NEWEST_SWEPT_ALONE)) {
-            storeRemaining(
-                    key,
-                    stored,
-                    stored.newestFirst().subList(1, stored.siblings().size()),
-                    batch);
+            storeRemaining(key, stored, PlantedReplicaSteps.allButNewest(stored), batch);
             return;
         }
         if (!complete || isOwed(stored)) {

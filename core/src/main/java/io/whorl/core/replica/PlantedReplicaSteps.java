@@ -5,6 +5,8 @@ import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.RetiredIncarnations;
+import io.whorl.core.version.Sibling;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -16,6 +18,11 @@ final class PlantedReplicaSteps {
     Record previouslyRead(byte[] key, Record current) {
         Record previous = lastRead.put(new ByteKey(key), current);
         return previous == null ? current : previous;
+    }
+
+    /** {@link PlantedBug#NEWEST_SWEPT_ALONE}: keeps the older siblings of an expired value. */
+    static List<Sibling> allButNewest(Record stored) {
+        return stored.newestFirst().subList(1, stored.siblings().size());
     }
 
     /** {@link PlantedBug#LAST_WRITE_WINS_IN_JOIN}: drops all siblings except the newest. */

@@ -343,10 +343,8 @@ final class RecordMerger {
     /** Returns the dots of the writes whose effect the incoming record carries. */
     private DotSet carriedDots(IncomingRecord incoming) {
         Record record = incoming.record();
-        if (bugs.has(PlantedBug.DELETE_DOT_DROPPED)) {
-            if (record.siblings().isEmpty()) {
-                return DotSet.empty();
-            }
+        if (bugs.has(PlantedBug.DELETE_DOT_DROPPED) && record.siblings().isEmpty()) {
+            return DotSet.empty();
         }
         return record.withSiblingDots(incoming.announced());
     }

@@ -112,10 +112,9 @@ final class StreamMerger {
             if (bugs.has(PlantedBug.RESURRECT_ON_STREAM)) {
                 return;
             }
-            if (bugs.has(PlantedBug.SKIPPED_ABSENCE)) {
-                if (store.healthTracker().health().isQuarantined()) {
-                    return;
-                }
+            if (bugs.has(PlantedBug.SKIPPED_ABSENCE)
+                    && store.healthTracker().health().isQuarantined()) {
+                return;
             }
             join(key, Record.empty(), true);
         }
@@ -132,10 +131,9 @@ final class StreamMerger {
         void joinMissed(KeyedRecord entry, boolean sourceHasSeenAll) {
             byte[] key = entry.key();
             Record stripped = entry.record();
-            if (bugs.has(PlantedBug.MISSED_DELETE_SKIPPED)) {
-                if (stripped.siblings().isEmpty()) {
-                    return;
-                }
+            if (bugs.has(PlantedBug.MISSED_DELETE_SKIPPED)
+                    && stripped.siblings().isEmpty()) {
+                return;
             }
             boolean hasOwnContext = store.hasOwnContext(key);
             boolean replacesUnread = sourceHasSeenAll && !hasOwnContext && store.hasOnlyNewValues(stripped);

@@ -38,7 +38,7 @@ public final class NodeContext {
     /** Wraps the host's ports, so that no storage failure goes unnoticed and important messages wait for capacity. */
     public NodeContext(Config options, Ports ports, NodeListener listener) {
         this.options = options;
-        this.bugs = PlantedBugs.of(options.find(NodeOptions.PLANTED_BUG));
+        this.bugs = NodeOptions.plantedBugs(options, ports.cluster());
         this.listener = listener;
         this.meters = new Meters(ports.lanes().size());
         this.clock = new ClusterClock(

@@ -65,7 +65,7 @@ public final class LockFreeReader {
         this.store = store;
         this.healthTracker = healthTracker;
         this.bugs = bugs;
-        this.closed = wouldBypassPlantedBug(bugs);
+        this.closed = PlantedLaneReads.isAnyEnabled(bugs);
     }
 
     /** Withdraws the view, because the stored data is about to change or cannot be trusted. Called on the lane. */
@@ -106,8 +106,7 @@ public final class LockFreeReader {
     private void publish(ReplicaHealth health) {
         DotSet current = store.seen();
         if (bugs.has(PlantedBug.DIRECT_READ_OF_ANOTHER_INSTANT)) {
-            firstSeen = firstSeen == null ? current : firstSeen;
-            current = firstSeen;
+            current = firstSeen = firstSeen == null ? current : firstSeen;
         }
         boolean strict = health == ReplicaHealth.HEALTHY;
         if (bugs.has(PlantedBug.STRICT_READ_BEFORE_CAUGHT_UP)) {
@@ -125,20 +124,6 @@ public final class LockFreeReader {
     public void close() {
         closed = true;
         withdraw();
-    }
-
-    /** Returns true if a bug is planted in the reads of the lane, which a lock-free read would bypass. */
-    private static boolean wouldBypassPlantedBug(PlantedBugs bugs) {
-        if (bugs.has(PlantedBug.NO_FILL)) {
-            return true;
-        }
-        if (bugs.has(PlantedBug.FILL_OF_ANOTHER_INSTANT)) {
-            return true;
-        }
-        if (bugs.has(PlantedBug.TRUSTED_ABSENCE)) {
-            return true;
-        }
-        return false;
     }
 
     /**

@@ -91,11 +91,9 @@ public final class IntentResolver {
     private void replace(ObservedVersion expected, SwapContent outcome) {
         context.swap(register, expected, outcome, deadline, reply -> {
             PlantedBugs bugs = context.bugs();
-            if (bugs.has(PlantedBug.RESOLVE_UNCONDITIONAL)) {
-                if (reply.failure() == null && !reply.isApplied()) {
-                    replace(ObservedVersion.of(reply.result()), outcome);
-                    return;
-                }
+            if (bugs.has(PlantedBug.RESOLVE_UNCONDITIONAL) && reply.failure() == null && !reply.isApplied()) {
+                replace(ObservedVersion.of(reply.result()), outcome);
+                return;
             }
             // Only the writer may find that a value has expired, so such a value is read again.
             if (reply.isOvertaken() || reply.isApplied() && outcome.attributes().expiresAt() != 0) {

@@ -23,10 +23,8 @@ public record ObservedVersion(long version, boolean absent) {
      * value in between, but then its removal is above the bound.
      */
     public boolean isConfirmedBy(RegisterResult later, PlantedBugs bugs) {
-        if (bugs.has(PlantedBug.ABSENCE_UNVERSIONED)) {
-            if (absent) {
-                return later.value() == null;
-            }
+        if (bugs.has(PlantedBug.ABSENCE_UNVERSIONED) && absent) {
+            return later.value() == null;
         }
         return absent
                 ? later.value() == null && later.version() <= version

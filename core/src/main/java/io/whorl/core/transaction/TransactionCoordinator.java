@@ -361,10 +361,9 @@ public final class TransactionCoordinator {
 
     private boolean isUnchanged(ObservedVersion read, RegisterResult current) {
         PlantedBugs bugs = context.bugs();
-        if (bugs.has(PlantedBug.INTENT_PASSES_VALIDATION)) {
-            if (current.attributes().intent()) {
-                return true;
-            }
+        if (bugs.has(PlantedBug.INTENT_PASSES_VALIDATION)
+                && current.attributes().intent()) {
+            return true;
         }
         return read.isConfirmedBy(current, bugs);
     }

@@ -82,11 +82,9 @@ final class TransactionDecider {
             return;
         }
         context.swap(transaction, pending, aborted.encode(), deadline, reply -> {
-            if (bugs.has(PlantedBug.ABORT_UNCONDITIONAL)) {
-                if (reply.failure() == null && !reply.isApplied()) {
-                    abort(ObservedVersion.of(reply.result()), aborted);
-                    return;
-                }
+            if (bugs.has(PlantedBug.ABORT_UNCONDITIONAL) && reply.failure() == null && !reply.isApplied()) {
+                abort(ObservedVersion.of(reply.result()), aborted);
+                return;
             }
             if (reply.isApplied() && graceNanos > 0) {
                 context.count(Counter.TRANSACTIONS_STALLED);

@@ -19,7 +19,9 @@ class PlantedBugsTest {
     /** The modules whose classes run under seeds, relative to this one. */
     private static final List<String> MODULES = List.of(".", "../whorl", "../extensions/backup");
 
-    private static final Pattern GUARD = Pattern.compile("( +)if \\(bugs\\.has\\(PlantedBug\\.([A-Z_]+)\\)\\) \\{");
+    private static final Pattern GUARD = Pattern.compile("( +)if \\(bugs\\.has\\(PlantedBug\\.([A-Z_]+)\\)");
+    private static final Pattern REST_OF_GUARD =
+            Pattern.compile("(\\s+&&[^{|]+)?\\) \\{([^;{]*;)?(\\s*return[^;{]*;)?\\s*");
     private static final Pattern USE = Pattern.compile("\\bPlantedBug\\.[A-Z]|\\bbugs(\\(\\))?\\.has\\(");
     private static final Pattern COMMENT = Pattern.compile("\\s*(//|/\\*|\\*).*");
 
@@ -32,13 +34,13 @@ class PlantedBugsTest {
     }
 
     @Test
-    void every_use_is_a_guard_on_a_line_of_its_own() throws IOException {
+    void every_use_is_a_guard_with_one_statement() throws IOException {
         List<String> violations = new ArrayList<>();
         for (Path source : sources()) {
             violations.addAll(violations(source.getFileName().toString(), Files.readAllLines(source)));
         }
         assertThat(violations)
-                .as("a planted bug is written `if (bugs.has(PlantedBug.X)) {`, without another condition or an else")
+                .as("a planted bug is written `if (bugs.has(PlantedBug.X)) {`, with one statement and no else")
                 .isEmpty();
     }
 
@@ -50,6 +52,10 @@ class PlantedBugsTest {
         assertThat(violations("X", List.of("  if (!bugs.has(PlantedBug.NO_FILL)) {", "  }")))
                 .hasSize(1);
         assertThat(violations("X", List.of("  if (ready || bugs.has(PlantedBug.NO_FILL)) {", "  }")))
+                .hasSize(1);
+        assertThat(violations("X", List.of("  if (bugs.has(PlantedBug.NO_FILL) && a || b) {", "  }")))
+                .hasSize(1);
+        assertThat(violations("X", List.of("  if (bugs.has(PlantedBug.NO_FILL)) {", "a();", "b();", "  }")))
                 .hasSize(1);
         assertThat(violations("X", List.of("  return bugs.has(bug) ? 0 : 1;"))).hasSize(1);
         assertThat(violations("X", List.of("  if (bugs.has(PlantedBug.NO_FILL)) {", "  } else {", "  }")))
@@ -79,26 +85,29 @@ class PlantedBugsTest {
         return violations;
     }
 
-    /** Returns true if the line is a guard whose block ends without an {@code else}. */
+    /** Returns true if the line begins a guard whose block is short and ends without an {@code else}. */
     private static boolean isGuard(List<String> lines, int index) {
         Matcher guard = GUARD.matcher(lines.get(index));
-        if (!guard.matches()) {
+        if (!guard.lookingAt()) {
             return false;
         }
         String end = guard.group(1) + "}";
-        return lines.stream()
+        List<String> block = lines.stream()
                 .skip(index)
-                .filter(line -> line.startsWith(end))
-                .findFirst()
-                .filter(end::equals)
-                .isPresent();
+                .takeWhile(line -> !line.startsWith(end))
+                .toList();
+        String rest = String.join("\n", block).substring(guard.end());
+        return REST_OF_GUARD.matcher(rest).matches()
+                && lines.get(index + block.size()).equals(end);
     }
 
     private static List<Path> sources() throws IOException {
         List<Path> sources = new ArrayList<>();
         for (String module : MODULES) {
             try (Stream<Path> files = Files.walk(Path.of(module, "src", "main", "java"))) {
-                files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
+                files.filter(file -> file.toString().endsWith(".java"))
+                        .filter(file -> !file.getFileName().toString().startsWith("Planted"))
+                        .forEach(sources::add);
             }
         }
         return sources;

@@ -356,6 +356,11 @@ public final class WorldNode implements NodeListener {
         }
 
         @Override
+        public boolean isSimulated() {
+            return true;
+        }
+
+        @Override
         public boolean isCurrent() {
             return running;
         }

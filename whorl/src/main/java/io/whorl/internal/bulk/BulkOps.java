@@ -183,9 +183,8 @@ public final class BulkOps<K, V> {
         });
         if (!failures.isEmpty()) {
             PlantedBugs bugs = view.requests().bugs();
-            if (bugs.has(PlantedBug.BULK_UNKNOWN_IS_NOT_APPLIED)) {
-                boolean allFailed = failures.size() >= list.requestCount();
-                throw failure("written", allFailed ? Outcome.NOT_APPLIED : Outcome.UNKNOWN, failures, Map.of());
+            if (bugs.has(PlantedBug.BULK_UNKNOWN_IS_NOT_APPLIED) && failures.size() >= list.requestCount()) {
+                throw failure("written", Outcome.NOT_APPLIED, failures, Map.of());
             }
             boolean noneApplied = IntStream.range(0, list.requestCount())
                     .mapToObj(writes::outcome)

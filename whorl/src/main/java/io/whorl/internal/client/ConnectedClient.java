@@ -85,7 +85,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
         this.transport = environment.transport(threads.named(NodeThreads.NETWORK));
         this.lanes = environment.lanes(
                 threads.named("timer"), thrown -> LOG.error("a task of this client threw an exception", thrown));
-        PlantedBugs bugs = PlantedBugs.of(config.find(NodeOptions.PLANTED_BUG));
+        PlantedBugs bugs = NodeOptions.plantedBugs(config, lanes.cluster());
         this.connections = new MemberConnections(
                 config.get(NodeOptions.CLUSTER_NAME),
                 config.get(NodeOptions.ZONE),

@@ -281,10 +281,8 @@ final class OutgoingCall<R> {
         if (bugs.has(PlantedBug.WRITE_REPEATED_AFTER_DISCONNECT)) {
             return !pinned;
         }
-        if (bugs.has(PlantedBug.COMMIT_RESENT)) {
-            if (call instanceof DataCall.CommitCall) {
-                return true;
-            }
+        if (bugs.has(PlantedBug.COMMIT_RESENT) && call instanceof DataCall.CommitCall) {
+            return true;
         }
         Optional<ClientCall<R>> retry = pinned ? Optional.empty() : call.retryCall();
         retry.ifPresent(repeated -> {

@@ -61,7 +61,7 @@ final class IndexPageFetcher {
     /** @param last the entry behind which the query continues; empty on the last page */
     record MatchPage(List<IndexMatch> matches, Optional<byte[]> last) {}
 
-    private record SelectedKey(IndexCandidate candidate, ByteKey key) {}
+    record SelectedKey(IndexCandidate candidate, ByteKey key) {}
 
     private final IndexQuery<?, ?> query;
     private final byte[] behind;
@@ -282,13 +282,8 @@ final class IndexPageFetcher {
     private Optional<IndexMatch> matchAhead(ScannedKey read) {
         IndexMatch match = query.match(read.key(), read.result());
         PlantedBugs bugs = query.view().requests().bugs();
-        if (bugs.has(PlantedBug.CANDIDATE_UNCHECKED)) {
-            if (match == null && !read.result().siblings().isEmpty()) {
-                return selected.stream()
-                        .filter(next -> Arrays.equals(next.key().bytes(), read.key()))
-                        .findFirst()
-                        .map(next -> new IndexMatch(next.candidate().entry(), read.key(), read.result(), false));
-            }
+        if (bugs.has(PlantedBug.CANDIDATE_UNCHECKED) && match == null) {
+            return PlantedUncheckedMatch.of(read, selected);
         }
         byte[] position = selected.element().candidate().entry();
         return match == null || query.compare(match.entry(), position) < 0 ? Optional.empty() : Optional.of(match);

@@ -132,7 +132,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         InFlightCounter inFlight = new InFlightCounter(platform);
         this.requests = new RequestDispatcher(
                 platform,
-                PlantedBugs.of(config.find(NodeOptions.PLANTED_BUG)),
+                NodeOptions.plantedBugs(config, lane),
                 node,
                 resources.lanes(),
                 callbacks,

@@ -42,7 +42,7 @@ public final class Eviction extends WriteStep {
     private static final Mutation DELETE = Mutation.delete();
 
     /** No caller waits for an eviction. One that fails leaves the bucket over its bound, which causes another. */
-    private static final Callback<WriteResult> NO_CALLER = new Callback<>() {
+    static final Callback<WriteResult> NO_CALLER = new Callback<>() {
         @Override
         public void onSuccess(WriteResult result) {}
 
@@ -70,16 +70,13 @@ public final class Eviction extends WriteStep {
     public static void begin(ShardContext shard, Replica replica, List<ListedKey> victims) {
         PlantedBugs bugs = shard.bugs();
         if (bugs.has(PlantedBug.EVICTION_REMOVES_UNSEEN)) {
-            RequestParameters params = parameters(
-                    shard, replica, victims, replica.bucket().options().replicas());
-            BatchPut.begin(shard, replica, params, deletes(replica, victims), 0, NO_CALLER);
+            PlantedBlindEviction.begin(shard, replica, victims);
             return;
         }
         new Eviction(shard, replica, parameters(shard, replica, victims, 1), victims).start();
     }
 
-    private static RequestParameters parameters(
-            ShardContext shard, Replica replica, List<ListedKey> victims, int quorum) {
+    static RequestParameters parameters(ShardContext shard, Replica replica, List<ListedKey> victims, int quorum) {
         return new RequestParameters(
                 replica.id(),
                 replica.bucket(),
@@ -91,7 +88,7 @@ public final class Eviction extends WriteStep {
                 shard.now() + TIMEOUT_NANOS);
     }
 
-    private static List<KeyedMutation> deletes(Replica replica, List<ListedKey> victims) {
+    static List<KeyedMutation> deletes(Replica replica, List<ListedKey> victims) {
         SizeLedger ledger = replica.maintenance().ledger();
         List<KeyedMutation> deletes = new ArrayList<>(victims.size());
         for (ListedKey victim : victims) {

@@ -162,16 +162,11 @@ public final class FieldIndexes {
     }
 
     private Record withValues(byte[] key, Record stored) {
-        if (bugs.has(PlantedBug.OLD_TERMS_UNREAD)) {
-            if (stored.isEmpty()) {
-                return stored;
-            }
+        if (bugs.has(PlantedBug.OLD_TERMS_UNREAD) && stored.isEmpty()) {
+            return stored;
         }
         if (bugs.has(PlantedBug.STAGED_TERMS_MISSED)) {
-            return records.of(List.of(key), Integer.MAX_VALUE).entries().stream()
-                    .map(entry -> entry.record())
-                    .findFirst()
-                    .orElse(Record.empty());
+            return PlantedUnstagedRead.read(records, key);
         }
         return !stored.isEmpty() && stored.isComplete() ? stored : records.get(key);
     }

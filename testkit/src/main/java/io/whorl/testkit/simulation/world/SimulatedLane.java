@@ -156,6 +156,11 @@ final class SimulatedLane implements Lane {
     }
 
     @Override
+    public boolean isSimulated() {
+        return true;
+    }
+
+    @Override
     public boolean isCurrent() {
         return running;
     }
