@@ -8,24 +8,13 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageMemory;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
-import io.whorl.core.spi.WriteBatch.BatchOperation;
-import io.whorl.core.store.StoredSize;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.storage.RocksCursor.ScanMode;
 import io.whorl.storage.directory.DataDirectory;
-import io.whorl.storage.directory.DirectoryLock;
 import io.whorl.storage.directory.DirectoryLossSignal;
-import io.whorl.storage.directory.DirectoryWatcher;
-import io.whorl.storage.directory.DurableMarker;
-import io.whorl.storage.directory.NativePath;
-import io.whorl.storage.directory.OpenMarker;
 import io.whorl.storage.directory.StorageErrorTranslator;
-import io.whorl.storage.directory.SyncedFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -66,31 +55,17 @@ public final class RocksStorageEngine implements StorageEngine {
 
     private static final String MEMTABLE_BYTES_PROPERTY = "rocksdb.size-all-mem-tables";
 
-    /** How long a write waits for the repair of a file, and how long that repair waits for calls and cursors to end. */
-    private static final long REPAIR_TIMEOUT_NANOS = 10_000_000_000L;
-
-    private static final long REPAIR_POLL_NANOS = 2_000_000;
-
-    /** Syncs the WAL. Power loss tests substitute their own implementation. */
-    interface LogSync {
-        void sync(RocksDB db) throws RocksDBException;
-    }
-
     private final Path directory;
-    /** The resources to close, in reverse order of creation, so that the directory lock is released last. */
-    private final Deque<AutoCloseable> resources;
-
+    private final OpenDatabase database;
     private final RocksHandles rocks;
     private final RocksMemory memory;
-    private final LogSync walSync;
-    private final DurableMarker durableMarker;
-    private final OpenMarker openMarker;
+    private final WalSyncer wal;
+    private final BatchAdmission admission;
+    private final RepairPause repairPause;
     private final FreeSpaceGuard freeSpace;
-    private final DirectoryWatcher watcher;
     private final DirectoryLossSignal loss;
     private final StorageErrorTranslator errors;
     private final CloseGuard guard;
-    private final GroupSync syncs;
     private final Set<RocksCursor> cursors = ConcurrentHashMap.newKeySet();
     private final StallAwareWriter writer;
     private final DotJournal journal;
@@ -99,48 +74,27 @@ public final class RocksStorageEngine implements StorageEngine {
     private final DamagedTables damaged;
     private final LossFence fence = new LossFence();
 
-    /** Held during a sync, and while the database is reopened. */
-    private final Object syncLock = new Object();
-
     private final AtomicBoolean closing = new AtomicBoolean();
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile long position;
 
-    /** Whether a write has waited in vain for the pending repair. */
-    private volatile boolean repairOverdue;
-
-    private RocksStorageEngine(
-            Path directory,
-            Deque<AutoCloseable> resources,
-            RocksHandles rocks,
-            RocksMemory memory,
-            LogSync walSync,
-            DurableMarker durableMarker,
-            OpenMarker openMarker,
-            FreeSpaceGuard freeSpace,
-            DirectoryWatcher watcher,
-            DirectoryLossSignal loss) {
-        this.directory = directory;
-        this.resources = resources;
-        this.rocks = rocks;
+    private RocksStorageEngine(OpenDatabase database, RocksMemory memory, WalSyncer.LogSync walSync) {
+        this.directory = database.directory();
+        this.database = database;
+        this.rocks = database.rocks();
         this.memory = memory;
-        this.walSync = walSync;
-        this.durableMarker = durableMarker;
-        this.openMarker = openMarker;
-        this.freeSpace = freeSpace;
-        this.watcher = watcher;
-        this.loss = loss;
+        this.freeSpace = database.freeSpace();
+        this.loss = database.loss();
+        this.admission = new BatchAdmission(rocks, freeSpace);
         this.damaged = new DamagedTables(directory, rocks, freeSpace, loss, this::install);
         this.errors = new StorageErrorTranslator(directory, damaged::report);
         this.writer = new StallAwareWriter(rocks, freeSpace, errors);
         this.journal = openJournal();
         this.dropped = new DroppedRanges(rocks);
         this.guard = new CloseGuard("the storage engine in " + directory);
-        // Recovery has flushed all recovered batches to SST files and synced those files.
-        this.position = rocks.db().getLatestSequenceNumber();
-        this.syncs = new GroupSync("whorl-storage-sync-" + directory.getFileName(), this::syncNow);
+        this.wal = new WalSyncer(database, walSync, errors);
         TieringPolicy tiering = TieringPolicy.of(memory.writeBufferBytesPerEngine(), freeSpace.budget());
         this.upkeep = new DatabaseUpkeep(directory, rocks, freeSpace, loss, dropped, tiering, this::drainJournalIfOpen);
+        this.repairPause = new RepairPause(database, damaged, wal, upkeep, guard);
     }
 
     /**
@@ -160,72 +114,19 @@ public final class RocksStorageEngine implements StorageEngine {
         return open(directory, options, RocksMemory.defaults());
     }
 
-    static RocksStorageEngine open(Path directory, RocksOptions options, RocksMemory memory, LogSync walSync) {
+    static RocksStorageEngine open(
+            Path directory, RocksOptions options, RocksMemory memory, WalSyncer.LogSync walSync) {
         Objects.requireNonNull(options, "options must not be null; use RocksOptions.defaults()");
-        Path absolute = directory.toAbsolutePath().normalize();
-        NativeLibrary.load();
-        DataDirectory data = new DataDirectory(absolute);
-        data.prepare();
-        Deque<AutoCloseable> resources = new ArrayDeque<>();
-        boolean complete = false;
+        OpenDatabase database = OpenDatabase.open(directory, options, memory);
         try {
-            WalCompatibility.check(data.database());
-            DirectoryLock lock = DirectoryLock.acquire(absolute);
-            resources.push(lock);
-            TableRepair.deleteCopy(data.database());
-            TableCompatibility.check(data.database(), RocksDB.rocksdbVersion());
-            NativePath nativePath = NativePath.of(absolute);
-            resources.push(nativePath);
-            RocksHandles rocks = openDatabase(data, nativePath, options, memory);
-            resources.push(rocks);
-            DurableMarker durableMarker = DurableMarker.open(data.durableMarker());
-            resources.push(durableMarker);
-            SyncedFiles.syncDirectory(absolute);
-            checkRecovered(absolute, rocks.db().getLatestSequenceNumber(), durableMarker);
-            OpenMarker openMarker = OpenMarker.markOpen(data, durableMarker.existed(), OpenMarker.BOOT_ID);
-            FreeSpaceGuard freeSpace = new FreeSpaceGuard(absolute, options.minFreeBytes());
-            DirectoryLossSignal loss = new DirectoryLossSignal();
-            DirectoryWatcher watcher = new DirectoryWatcher(data, lock, rocks::db, loss);
-            resources.push(watcher);
-            RocksStorageEngine engine = new RocksStorageEngine(
-                    absolute, resources, rocks, memory, walSync, durableMarker, openMarker, freeSpace, watcher, loss);
-            resources.push(engine.upkeep);
+            RocksStorageEngine engine = new RocksStorageEngine(database, memory, walSync);
+            database.resources().push(engine.upkeep);
             engine.upkeep.start();
             engine.damaged.start();
-            complete = true;
             return engine;
-        } catch (IOException e) {
-            throw data.errors().translate("opening the database", e);
-        } finally {
-            if (!complete) {
-                closeAll(resources);
-            }
-        }
-    }
-
-    private static RocksHandles openDatabase(
-            DataDirectory data, NativePath nativePath, RocksOptions options, RocksMemory memory) {
-        Path database = nativePath.path().resolve(data.database().getFileName());
-        boolean create = !Files.exists(data.durableMarker());
-        try {
-            return StartupScrub.open(database, options, memory, create);
-        } catch (RocksDBException e) {
-            StorageException failure = data.errors().translateOpen(e);
-            if (failure.kind() != StorageErrorType.CORRUPTION) {
-                throw failure;
-            }
-            // If a process is killed while it creates the database, RocksDB reports the remains as corrupt.
-            try {
-                if (data.deleteIncompleteDatabase()) {
-                    LOG.info(
-                            "{} was left incomplete by an interrupted first start; creating the database again",
-                            data.database());
-                    return RocksHandles.open(database, options, memory, true);
-                }
-            } catch (IOException | RocksDBException retryFailure) {
-                failure.addSuppressed(retryFailure);
-            }
-            throw failure;
+        } catch (RuntimeException | Error e) {
+            database.close();
+            throw e;
         }
     }
 
@@ -246,31 +147,16 @@ public final class RocksStorageEngine implements StorageEngine {
         }
     }
 
-    private static void checkRecovered(Path directory, long recovered, DurableMarker durableMarker) {
-        if (recovered < durableMarker.sequence()) {
-            throw new StorageException(
-                    StorageErrorType.CORRUPTION,
-                    "the database in " + directory
-                            + " lost batches that had been synced: its write-ahead log is intact up "
-                            + "to sequence number " + recovered + ", but " + durableMarker.sequence()
-                            + " was durable. A log file was corrupted or deleted. Check the disk. "
-                            + StorageException.REPLACE_NODE);
-        }
-        if (!durableMarker.existed() && recovered > 0) {
-            LOG.warn("{} had no DURABLE file; this start could not check whether synced batches were lost", directory);
-        }
-    }
-
     @Override
     public PreviousShutdown previousShutdown() {
-        return openMarker.opened();
+        return database.openMarker().opened();
     }
 
     @Override
     public void acknowledgePreviousShutdown() {
         int stripe = guard.enter();
         try {
-            openMarker.clearSuspicion();
+            database.openMarker().clearSuspicion();
         } catch (IOException e) {
             throw errors.translate("updating the OPENED file", e);
         } finally {
@@ -280,7 +166,7 @@ public final class RocksStorageEngine implements StorageEngine {
 
     @Override
     public long position() {
-        return position;
+        return wal.position();
     }
 
     @Override
@@ -324,12 +210,7 @@ public final class RocksStorageEngine implements StorageEngine {
     }
 
     private boolean hasResumed() {
-        return loss.failure() == null && syncs.failure() == null && (writer.probe() || isRepairOver());
-    }
-
-    /** If the repair has failed, the next write has to report that. */
-    private boolean isRepairOver() {
-        return repairOverdue && !damaged.isRepairPending();
+        return !wal.hasFailed() && (writer.probe() || repairPause.isRepairOver());
     }
 
     @Override
@@ -438,82 +319,24 @@ public final class RocksStorageEngine implements StorageEngine {
                 if (!e.isRepairable()) {
                     throw e;
                 }
-                awaitRepair(e);
+                repairPause.awaitRepair(e);
             }
         }
     }
 
-    /** RocksDB has rejected a batch before logging it, because a compaction had found damage. */
-    private void awaitRepair(StorageException damage) {
-        long deadline = System.nanoTime() + REPAIR_TIMEOUT_NANOS;
-        while (damaged.isRepairPending() && !guard.isClosed()) {
-            if (repairOverdue || System.nanoTime() - deadline > 0) {
-                repairOverdue = true;
-                throw new StorageException(
-                        StorageErrorType.FULL,
-                        "a write was rejected and not applied: a damaged file in " + directory
-                                + " has to be repaired first, which takes space for a copy of it. Writes will resume automatically",
-                        damage);
-            }
-            CloseGuard.pause(this, REPAIR_POLL_NANOS);
-        }
-    }
-
-    /** Reopens the database, with a repaired file if any, while all other calls wait. Returns false if the engine stays in use. */
     private boolean install(Optional<TableRepair> repair) throws IOException, RocksDBException {
-        if (!watcher.checkIntact() || !suspendCalls()) {
-            return false;
-        }
-        try {
-            synchronized (syncLock) {
-                if (syncs.failure() != null) {
-                    throw syncs.failure();
-                }
-                synchronized (watcher) {
-                    upkeep.runOffline(() -> {
-                        if (repair.isPresent()) {
-                            repair.get().install(this, fence);
-                        }
-                    });
-                }
+        return repairPause.runOffline(cursors::isEmpty, closing::get, () -> {
+            if (repair.isPresent()) {
+                repair.get().install(this, fence);
             }
-            repairOverdue = false;
-            return true;
-        } finally {
-            if (!rocks.isOpen()) {
-                guard.fail(reopenFailure());
-                loss.report(reopenFailure());
-            }
-            guard.resume();
-        }
-    }
-
-    private boolean suspendCalls() {
-        long deadline = System.nanoTime() + REPAIR_TIMEOUT_NANOS;
-        while (!guard.trySuspend(cursors::isEmpty)) {
-            if (closing.get() || System.nanoTime() - deadline > 0) {
-                return false;
-            }
-            CloseGuard.pause(this, REPAIR_POLL_NANOS);
-        }
-        return true;
-    }
-
-    private StorageException reopenFailure() {
-        return new StorageException(
-                StorageErrorType.IO,
-                "the database in " + directory
-                        + " could not be reopened to repair a damaged file. Check the log and the disk, and restart the node");
+        });
     }
 
     private void applyOnce(WriteBatch batch) {
         int stripe = guard.enter();
         try {
-            rejectAfterFailure();
-            long putBytes = putBytes(batch);
-            if (putBytes > 0 && !freeSpace.admits(putBytes) && needsSpace(batch) && !isAdmittedDelete(batch)) {
-                throw freeSpace.rejection();
-            }
+            wal.rejectAfterFailure();
+            admission.admit(batch);
             if (fence.isEmpty()) {
                 journal.apply(batch.changes());
             } else {
@@ -528,19 +351,6 @@ public final class RocksStorageEngine implements StorageEngine {
             throw errors.translateWrite("applying a batch", e);
         } finally {
             guard.exit(stripe);
-        }
-    }
-
-    private boolean isAdmittedDelete(WriteBatch batch) {
-        return freeSpace.admitsDelete() && !StoredSize.addsValues(batch, this::readableRecord);
-    }
-
-    /** Returns null for a record that cannot be read. A read of its replica will report the failure. */
-    private byte[] readableRecord(byte[] key) {
-        try {
-            return rocks.db().get(rocks.family(Space.RECORDS), rocks.readOptions(), key);
-        } catch (RocksDBException e) {
-            return null;
         }
     }
 
@@ -562,7 +372,7 @@ public final class RocksStorageEngine implements StorageEngine {
      */
     private boolean drainJournal() {
         try {
-            rejectAfterFailure();
+            wal.rejectAfterFailure();
             journal.drain();
             return true;
         } catch (RocksDBException | StorageException e) {
@@ -571,81 +381,16 @@ public final class RocksStorageEngine implements StorageEngine {
         }
     }
 
-    private void rejectAfterFailure() {
-        StorageException lossFailure = loss.failure();
-        if (lossFailure != null) {
-            throw new StorageException(lossFailure.kind(), lossFailure.getMessage(), lossFailure);
-        }
-        StorageException syncFailure = syncs.failure();
-        if (syncFailure != null) {
-            throw new StorageException(
-                    syncFailure.kind(),
-                    "writes are rejected after a failed sync: " + syncFailure.getMessage(),
-                    syncFailure);
-        }
-    }
-
-    /**
-     * Returns false for a batch that a full disk must accept. Deletes free space. Puts into the meta space either
-     * accompany deletes in other spaces, or hold state that a node must always be able to persist.
-     */
-    private static boolean needsSpace(WriteBatch batch) {
-        return batch.changes().stream()
-                .anyMatch(change -> change instanceof WriteBatch.PutEntry && change.space() != Space.META);
-    }
-
-    private static long putBytes(WriteBatch batch) {
-        long bytes = 0;
-        List<BatchOperation> changes = batch.changes();
-        for (int i = 0; i < changes.size(); i++) {
-            if (changes.get(i) instanceof WriteBatch.PutEntry put) {
-                bytes += 1L + put.keyLength() + put.valueLength();
-            }
-        }
-        return bytes;
-    }
-
     @Override
     public void sync(SyncCallback completion) {
         Objects.requireNonNull(completion, "completion");
         int stripe = guard.enter();
         try {
-            if (!syncs.add(completion)) {
+            if (!wal.syncs().add(completion)) {
                 throw guard.closedFailure();
             }
         } finally {
             guard.exit(stripe);
-        }
-    }
-
-    /**
-     * Syncs the WAL. This needs no guard, because only the sync thread calls it, and the handles are freed after that
-     * thread has exited.
-     */
-    private void syncNow() {
-        synchronized (syncLock) {
-            if (!rocks.isOpen()) {
-                throw reopenFailure();
-            }
-            syncWal();
-        }
-    }
-
-    private void syncWal() {
-        if (loss.failure() != null) {
-            throw loss.failure();
-        }
-        try {
-            long applied = rocks.db().getLatestSequenceNumber();
-            walSync.sync(rocks.db());
-            if (applied > durableMarker.sequence()) {
-                durableMarker.write(applied);
-            }
-            position = applied;
-        } catch (RocksDBException e) {
-            throw errors.translateSync("syncing the write-ahead log", e);
-        } catch (IOException e) {
-            throw errors.translateSync("updating the DURABLE file", e);
         }
     }
 
@@ -681,14 +426,14 @@ public final class RocksStorageEngine implements StorageEngine {
         try {
             damaged.stop();
             guard.close();
-            watcher.close();
+            database.watcher().close();
             // Check once more, so that closing does not write into a directory that has replaced this one.
-            if (loss.failure() == null && !watcher.checkIntact()) {
+            if (loss.failure() == null && !database.watcher().checkIntact()) {
                 LOG.error("Detected while closing: {}", loss.failure().getMessage());
             }
             drainJournal();
-            syncs.stop();
-            StorageException failure = syncs.failure();
+            wal.syncs().stop();
+            StorageException failure = wal.syncs().failure();
             if (failure != null) {
                 LOG.error(
                         "the storage engine in {} is closing without a final sync, because an earlier sync failed",
@@ -698,31 +443,11 @@ public final class RocksStorageEngine implements StorageEngine {
                 cursor.free();
             }
             if (failure == null && loss.failure() == null) {
-                markClosed();
+                database.markClosed();
             }
-            if (watcher.isReplaced()) {
-                LOG.error(
-                        "Another database has replaced the one in {}. The original stays open and its memory is not"
-                                + " freed, because RocksDB would write into that directory on close; restart the"
-                                + " process",
-                        directory);
-                resources.remove(rocks);
-            }
-            closeAll(resources);
+            database.close();
         } finally {
             closed.countDown();
-        }
-    }
-
-    /**
-     * Marks the shutdown as clean. Runs while the directory lock is held, so no other engine can have opened the
-     * directory.
-     */
-    private void markClosed() {
-        try {
-            openMarker.markClosed();
-        } catch (IOException e) {
-            LOG.warn("could not mark {} as closed; the next start will treat this shutdown as a crash", directory, e);
         }
     }
 
@@ -731,7 +456,7 @@ public final class RocksStorageEngine implements StorageEngine {
      * for it.
      */
     private void awaitClosed() {
-        if (syncs.isCurrentThread()) {
+        if (wal.syncs().isCurrentThread()) {
             return;
         }
         boolean interrupted = false;
@@ -744,17 +469,6 @@ public final class RocksStorageEngine implements StorageEngine {
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    private static void closeAll(Deque<AutoCloseable> resources) {
-        while (!resources.isEmpty()) {
-            AutoCloseable resource = resources.pop();
-            try {
-                resource.close();
-            } catch (Exception e) {
-                LOG.warn("could not close {}", resource, e);
-            }
         }
     }
 }
