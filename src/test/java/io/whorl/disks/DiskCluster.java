@@ -7,11 +7,13 @@ import io.whorl.api.StartFailedException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.Message;
 import io.whorl.core.ring.Address;
 import io.whorl.core.spi.SkippedTime;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.NodeMemory;
 import io.whorl.internal.host.NodeEnvironment;
+import io.whorl.internal.host.NodeResources;
 import io.whorl.internal.node.EmbeddedNode;
 import io.whorl.support.ReservedPorts;
 import java.nio.file.Path;
@@ -26,6 +28,7 @@ import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -76,6 +79,19 @@ final class DiskCluster implements AutoCloseable, SkippedTime {
     void start(int node) {
         supervised.add(node);
         supervise();
+    }
+
+    /** Starts a node that sends only the messages which pass a filter, until it stops. */
+    void start(int node, Predicate<Message> filter) {
+        supervised.add(node);
+        nodes.put(node, EmbeddedNode.open(config(node), (config, threads, failures) -> {
+            NodeResources real = NodeEnvironment.production().open(config, threads, failures);
+            return new NodeResources(
+                    real.lanes(),
+                    real.transport().map(transport -> new FilteringTransport(transport, filter)),
+                    real.storage(),
+                    real.replacement());
+        }));
     }
 
     void stop(int node) {

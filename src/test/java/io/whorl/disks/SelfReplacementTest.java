@@ -10,6 +10,7 @@ import io.whorl.api.StartFailedException;
 import io.whorl.api.WriteOptions;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.DataMessage;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.internal.HostOptions;
@@ -25,13 +26,18 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damages the database of the first node beyond repair. {@link DiskFaultsTest} covers the kinds of damage. */
 @Tag("slow")
@@ -185,6 +191,32 @@ class SelfReplacementTest {
         RocksStorageEngine.open(directory, RocksOptions.defaults()).close();
         cluster.start(0);
         assertThat(cluster.node(0).nodeId()).isEqualTo(originalId);
+    }
+
+    /** The node asks for its peers' reports after it has examined its replicas, and may stop at its second request. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_write_just_before_the_stop_survives(boolean isReplicated) throws IOException {
+        cluster.eventually("the bucket", () -> notes().get(1));
+        cluster.awaitHealthy();
+        cluster.stop(0);
+        damageUnusedTable();
+        Set<Long> requests = new ConcurrentSkipListSet<>();
+
+        cluster.start(0, message -> {
+            if (message instanceof DataMessage.DataReportRequest report
+                    && requests.add(report.request())
+                    && requests.size() == 2) {
+                CompletableFuture.runAsync(
+                                () -> notes().with(WriteOptions.quorum(1)).put(1, 42), task -> new Thread(task).start())
+                        .join();
+            }
+            return isReplicated || requests.size() != 2 || !message.namedDots().stored();
+        });
+        awaitReplaced();
+
+        assertThat(notes().get(1)).contains(42);
+        assertThat(FileDamage.files(directory, "damaged-.*")).isEmpty();
     }
 
     private Bucket<Integer, Integer> notes() {

@@ -9,6 +9,7 @@ import io.whorl.core.message.DataMessage.BucketKeyCount;
 import io.whorl.core.message.DataMessage.DataReport;
 import io.whorl.core.message.DataMessage.DataReportRequest;
 import io.whorl.core.meter.Counter;
+import io.whorl.core.repair.RepairStatus;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
@@ -51,6 +52,7 @@ public final class DataReportExchange {
     private final ShardGroup shards;
     private final DataLossReporter losses;
     private final HintBudget hintBudget;
+    private final ReplicaSurvey survey;
     private volatile int countsSoFar;
     private final Map<NodeId, DataReport> responses = new ConcurrentSkipListMap<>();
     private final boolean isPersistent;
@@ -77,6 +79,7 @@ public final class DataReportExchange {
         this.shards = shards;
         this.losses = losses;
         this.hintBudget = hintBudget;
+        this.survey = new ReplicaSurvey(context, outbox, this);
         this.isPersistent = context.options().get(NodeOptions.PERSISTENT);
     }
 
@@ -109,7 +112,7 @@ public final class DataReportExchange {
             if (incarnation.isPresent()
                     && !Objects.equals(
                             notifiedIncarnations.put(member, incarnation.getAsLong()), incarnation.getAsLong())) {
-                outbox.send(member, context.epoch(), new DataReport(0, isPersistent, 0, 0, localCounts));
+                outbox.send(member, context.epoch(), new DataReport(0, isPersistent, 0, 0, localCounts, 0, 0));
             }
         }
     }
@@ -308,9 +311,31 @@ public final class DataReportExchange {
                 long hints = hintBudget.targets().stream()
                         .mapToLong(target -> target.count())
                         .sum();
-                callback.accept(new DataReport(requestId, isPersistent, unfinished, hints, localCounts));
+                int damaged =
+                        statuses.stream().mapToInt(LaneStatus::damagedReplicas).sum();
+                int lagging = statuses.stream()
+                        .mapToInt(lane ->
+                                lane.lagging(this::isBetweenReachableReaders).size())
+                        .sum();
+                callback.accept(
+                        new DataReport(requestId, isPersistent, unfinished, hints, localCounts, damaged, lagging));
             }
         });
+    }
+
+    private boolean isBetweenReachableReaders(RepairStatus repair) {
+        ClusterState state = context.newestState();
+        return state != null
+                && outbox.isReachable(repair.peer())
+                && state.bucket(repair.replica().bucket())
+                        .map(bucket -> state.slots(bucket, repair.replica().partition()))
+                        .filter(slots -> slots.isReader(context.id()) && slots.isReader(repair.peer()))
+                        .isPresent();
+    }
+
+    /** Returns the survey of the members' replicas, which is used on the cluster lane. */
+    public ReplicaSurvey survey() {
+        return survey;
     }
 
     /** Drops what is known about a node that is neither a member nor connected. */

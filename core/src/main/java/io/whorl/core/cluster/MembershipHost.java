@@ -255,6 +255,11 @@ public final class MembershipHost implements MembershipContext {
     }
 
     @Override
+    public Optional<String> incompleteReplicas() {
+        return cluster.dataReports().survey().incompleteReplicas();
+    }
+
+    @Override
     public List<Contact> contacts() {
         return identityGuard.contacts();
     }

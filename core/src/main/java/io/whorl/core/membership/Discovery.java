@@ -195,7 +195,11 @@ final class Discovery {
         }
         if (clusters.isEmpty() || areAllConnected(contacts) || hasWaitedLongEnough()) {
             DiscoverCluster request = new DiscoverCluster(
-                    self, election.firstContactPoint(), settings.replaces(), context.isPersistent());
+                    self,
+                    election.firstContactPoint(),
+                    settings.replaces(),
+                    context.isPersistent(),
+                    settings.rejoins().isPresent());
             contacts.forEach(contact -> context.send(contact.node(), request));
         }
     }

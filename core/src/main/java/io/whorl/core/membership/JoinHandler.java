@@ -60,7 +60,7 @@ final class JoinHandler {
                 .filter(member -> !member.equals(joiner.id()))
                 .isPresent();
         if (!wouldReplace) {
-            onJoinRequest(from, new DiscoverCluster(joiner, vote.firstContactPoint(), Optional.empty(), true));
+            onJoinRequest(from, new DiscoverCluster(joiner, vote.firstContactPoint(), Optional.empty(), true, false));
         }
     }
 
@@ -128,7 +128,7 @@ final class JoinHandler {
         Optional<LastCopyCheck.Objection> objection =
                 LastCopyCheck.objectionToReplacement(currentState.known(), member, request.persistent(), context);
         if (objection.isEmpty()) {
-            return false;
+            return request.damaged() && defersDamaged(from, member);
         }
         String reason = missingData(request.member(), member) + ", which "
                 + objection.get().reason()
@@ -141,6 +141,17 @@ final class JoinHandler {
             context.send(from, new ClusterMessage.JoinDeferred(reason));
         }
         return true;
+    }
+
+    /** A damaged database is deleted after the rebuild, so the other replicas must not only exist, but have their data. */
+    private boolean defersDamaged(NodeId from, NodeId member) {
+        Optional<String> obstacle = context.incompleteReplicas();
+        obstacle.ifPresent(reason -> context.send(
+                from,
+                new ClusterMessage.JoinDeferred("it may have the last copy of some writes while " + reason
+                        + ". If that lasts, copy the data directory, and set the option replaces to " + member
+                        + ", which gives up those writes")));
+        return obstacle.isPresent();
     }
 
     private static String missingData(Member joiner, NodeId member) {

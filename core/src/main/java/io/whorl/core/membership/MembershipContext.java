@@ -63,6 +63,12 @@ public interface MembershipContext {
     /** Returns whether another member's data survives a restart; empty if this node has not learned that. */
     Optional<Boolean> isPersistent(NodeId member);
 
+    /**
+     * Describes why the reachable members may lack data, or returns empty if they have just reported that their replicas are
+     * intact and have caught up with each other. A call requests these reports, so the caller has to repeat it.
+     */
+    Optional<String> incompleteReplicas();
+
     /** Returns the connected nodes, ordered by id. */
     List<Contact> contacts();
 

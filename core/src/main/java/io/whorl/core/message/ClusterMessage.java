@@ -45,8 +45,10 @@ public sealed interface ClusterMessage extends Message
      *     cluster
      * @param replaces the lost member that the sender is configured to replace, if any
      * @param persistent true if the sender stores its data on disk; false if it does not, or if its version does not say
+     * @param damaged true if the sender has set a damaged database aside, which it deletes after its rebuild
      */
-    record DiscoverCluster(Member member, String firstContactPoint, Optional<NodeId> replaces, boolean persistent)
+    record DiscoverCluster(
+            Member member, String firstContactPoint, Optional<NodeId> replaces, boolean persistent, boolean damaged)
             implements ClusterMessage {}
 
     /**

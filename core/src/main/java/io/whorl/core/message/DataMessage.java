@@ -18,15 +18,24 @@ public sealed interface DataMessage extends ClusterMessage {
      * A report on the sender's data. It is the response to {@link DataReportRequest}, and is also sent unsolicited when it has
      * changed.
      *
-     * @param request the request id; 0 in an unsolicited report, in which {@code incompleteReplicas} and {@code hints} carry no
+     * @param request the request id; 0 in an unsolicited report, in which the numbers of replicas and hints carry no
      *     information
      * @param persistent true if the data is on disk and survives a restart
      * @param incompleteReplicas the number of the sender's replicas that are missing data or cannot be relied on yet
      * @param hints the number of hints that the sender stores for other nodes
      * @param buckets the sender's share of each bucket
+     * @param damagedReplicas the number of replicas that have found unreadable data; 0 from an older node
+     * @param laggingReplicas the number of replicas that have yet to catch up with a reachable peer, apart from those that
+     *     are being moved; 0 from an older node
      */
     record DataReport(
-            long request, boolean persistent, int incompleteReplicas, long hints, List<BucketKeyCount> buckets)
+            long request,
+            boolean persistent,
+            int incompleteReplicas,
+            long hints,
+            List<BucketKeyCount> buckets,
+            int damagedReplicas,
+            int laggingReplicas)
             implements DataMessage {
         public DataReport {
             buckets = List.copyOf(buckets);

@@ -179,6 +179,11 @@ public final class NodeMonitor {
         shards.collectStatus(consumer);
     }
 
+    /** See {@link io.whorl.core.shard.ShardGroup#findUnsharedWrites}. */
+    public void findUnsharedWrites(Consumer<Boolean> consumer) {
+        shards.findUnsharedWrites(consumer);
+    }
+
     /** See {@link io.whorl.core.shard.ShardGroup#inspect}. */
     public void inspect(Consumer<List<ReplicaSnapshot>> consumer) {
         shards.inspect(consumer);

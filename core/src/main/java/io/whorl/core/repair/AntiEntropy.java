@@ -38,6 +38,7 @@ public final class AntiEntropy {
     private final PruningSchedule pruning;
     private final RepairResponder responder;
     private final SweepScheduler sweeps;
+    private final MissedDeletes missedDeletes;
     private final CatchUpLimiter permits;
     private final OtherSources otherSources;
     private final RepairRateLimiter receiveLimiter;
@@ -70,6 +71,14 @@ public final class AntiEntropy {
         this.pruning = new PruningSchedule(() -> shard.commits().served());
         this.sweeps = new SweepScheduler(
                 shard, throttle, replicas, id -> exchanges.get(id).values(), this::refresh, memoryNearlyFull);
+        this.missedDeletes = new MissedDeletes(
+                shard,
+                requestIds,
+                settings,
+                throttle,
+                () -> exchanges.values().stream()
+                        .flatMap(byPeer -> byPeer.values().stream())
+                        .toList());
         this.responder = new RepairResponder(
                 shard,
                 settings,
@@ -172,7 +181,7 @@ public final class AntiEntropy {
      * Pulls from all other replicas, even if nothing seems to be missing. Returns false, and does nothing, if one is
      * unreachable.
      */
-    private boolean refresh(ReplicaId id) {
+    public boolean refresh(ReplicaId id) {
         Map<NodeId, RepairExchange> sources = new TreeMap<>(exchanges.get(id));
         sources.values().removeIf(exchange -> !exchange.isSource());
         if (!sources.keySet().stream().allMatch(shard::isReachable)) {
@@ -183,6 +192,26 @@ public final class AntiEntropy {
             peerRepair(peer).pullNow(exchange);
         });
         return true;
+    }
+
+    /**
+     * Returns the replicas that have a write which no other replica node is known to have. Quarantined replicas are
+     * omitted, because they may be unable to send it.
+     */
+    public List<ReplicaId> withUnsharedWrites() {
+        return replicas.values().stream()
+                .map(LocalReplica::replica)
+                .filter(replica -> !replica.health().isQuarantined()
+                        && !seenByPeers(replica.id()).containsAll(replica.seen()))
+                .map(Replica::id)
+                .toList();
+    }
+
+    private DotSet seenByPeers(ReplicaId id) {
+        return exchanges.get(id).values().stream()
+                .filter(RepairExchange::isPeerReplicaNode)
+                .map(exchange -> exchange.marks().peerSeen())
+                .reduce(DotSet.empty(), DotSet::join);
     }
 
     /** Returns true if a record with its own context may still have to be pushed to one of the given peers. */
@@ -233,6 +262,7 @@ public final class AntiEntropy {
             return true;
         }
         responder.runRound();
+        missedDeletes.runRound();
         boolean busy = sweeps.sweepIfShortOfSpace();
         // Prune all replicas first, because reading a replica flushes the group commit.
         pruning.runRound(
@@ -445,9 +475,20 @@ public final class AntiEntropy {
         }
     }
 
-    /** Handles the response to a pull or stream request, or the rejection of a request. */
+    /** Returns true if the message has records or keys that anti-entropy has requested. */
+    public boolean isResponse(ReplicaMessage message) {
+        return message instanceof ReplicaMessage.PullResponse
+                || message instanceof ReplicaMessage.StreamResponse
+                || missedDeletes.awaits(message);
+    }
+
+    /** Handles a {@linkplain #isResponse response}, or the rejection of a request. */
     public void onResponse(NodeId from, ReplicaMessage response) {
         recordMessage(from);
+        if (missedDeletes.awaits(response)) {
+            missedDeletes.onResponse(response);
+            return;
+        }
         peerRepair(from).onAnswered(response.request());
         RepairExchange exchange = exchange(response.replica(), from);
         if (exchange == null || !exchange.local().isRepairable()) {

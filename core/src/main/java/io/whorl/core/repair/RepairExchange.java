@@ -268,7 +268,7 @@ final class RepairExchange {
         marks.onConfirmed();
     }
 
-    private boolean hasMissingDots() {
+    boolean hasMissingDots() {
         return !replica.seen().containsAll(marks.peerSeen());
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * A snapshot of the health of one lane's replicas.
@@ -46,14 +47,25 @@ public record LaneStatus(
      * before that.
      */
     public int unreadyReplicas() {
+        TreeSet<ReplicaId> lacking = lagging(status -> true);
+        lacking.addAll(quarantined.keySet());
+        return lacking.size() + catchingUp;
+    }
+
+    /** Returns the replicas that may lack data which one of the selected peers had when this node connected to it. */
+    public TreeSet<ReplicaId> lagging(Predicate<RepairStatus> selected) {
         TreeSet<ReplicaId> lacking = new TreeSet<>();
         for (RepairStatus status : repair) {
             boolean unknown = status.ahead() > 0 && !status.peerReported();
-            if (status.streaming() || unknown || status.behind() > 0 && !status.caughtUp()) {
+            if ((status.streaming() || unknown || status.behind() > 0 && !status.caughtUp()) && selected.test(status)) {
                 lacking.add(status.replica());
             }
         }
-        lacking.addAll(quarantined.keySet());
-        return lacking.size() + catchingUp;
+        return lacking;
+    }
+
+    /** Returns the number of replicas that have found unreadable data, including those of registers. */
+    public int damagedReplicas() {
+        return quarantined.size() + registers.unreadable().size();
     }
 }

@@ -58,6 +58,7 @@ import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.transfer.SlotMover;
 import io.whorl.core.transfer.StoppedReads;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -386,7 +387,7 @@ public final class Shard {
     }
 
     private void onResponse(Delivery delivery, ReplicaMessage response) {
-        if (response instanceof ReplicaMessage.PullResponse || response instanceof ReplicaMessage.StreamResponse) {
+        if (antiEntropy.isResponse(response)) {
             // A stale response may describe data that its sender has since dropped, so the request is sent again.
             boolean stale = context.isStale(delivery.epoch(), response.replica().partition());
             antiEntropy.onResponse(delivery.from(), stale ? asRejection(response) : response);
@@ -540,6 +541,13 @@ public final class Shard {
 
     LaneStatus status() {
         return statusReporter.status(transfers.status());
+    }
+
+    /** See {@link ShardGroup#findUnsharedWrites}. */
+    boolean hasUnsharedWrites() {
+        List<ReplicaId> unshared = antiEntropy.withUnsharedWrites();
+        nodeContext.runGuarded(() -> unshared.forEach(antiEntropy::refresh));
+        return !unshared.isEmpty();
     }
 
     /** Returns true if no caller, on this node or another, waits for this shard. */

@@ -65,6 +65,14 @@ public final class ShardGroup {
         shards.forEach(shard -> shard.runEvenIfStopped(() -> consumer.accept(shard.status())));
     }
 
+    /**
+     * Asks every shard whether it has a write that no peer is known to have. Each calls the consumer on its own lane. Peers
+     * send no summaries to a draining node, so a running shard also requests their seen-sets for the next call.
+     */
+    public void findUnsharedWrites(Consumer<Boolean> consumer) {
+        shards.forEach(shard -> shard.runEvenIfStopped(() -> consumer.accept(shard.hasUnsharedWrites())));
+    }
+
     /** Copies out all replicas, in order, for tests and checkers. The consumer is called on one of the lanes. */
     public void inspect(Consumer<List<ReplicaSnapshot>> consumer) {
         new ReplicaInspector(shards, context.lifecycle()::fail).inspect(consumer);

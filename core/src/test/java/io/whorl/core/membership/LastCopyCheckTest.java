@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.MoveMessage;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Space;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.testing.TestStorage;
@@ -223,6 +226,58 @@ class LastCopyCheckTest {
 
         nodes.get(0).change(new ClusterChange.DropBucket(bucket.number()));
         world.until(() -> state().removed().contains(nodes.get(2).id()));
+    }
+
+    @Test
+    void a_damaged_node_is_not_replaced_while_a_quarantined_peer_needs_its_copy() {
+        start(3, BucketOptions.defaults());
+        putWithoutFirstNode();
+        nodes.get(1).storage.entries(Space.RECORDS).values().forEach(value -> value[value.length / 2] ^= 4);
+        nodes.get(1).read(bucket, "twice", 1);
+        world.run(100);
+        nodes.get(0).start();
+        TestStorage disk = startAsDamaged(nodes.get(2));
+        world.run(30_000);
+
+        assertThat(state().removed()).isEmpty();
+        assertThat(nodes.get(2).waitingFor()).contains("has quarantined replicas", "replaces to");
+
+        startWith(nodes.get(2), disk);
+        world.run(30_000);
+        startAsDamaged(nodes.get(2));
+        world.until(() -> nodes.get(2).ready);
+        assertThat(nodes.get(0).values(bucket, "twice", 2)).containsExactly("v");
+    }
+
+    @Test
+    void a_damaged_node_is_replaced_once_the_others_have_caught_up_with_each_other() {
+        start(3, BucketOptions.defaults());
+        putWithoutFirstNode();
+        world.loses = message -> message.is(ReplicaMessage.PullResponse.class);
+        nodes.get(0).start();
+        startAsDamaged(nodes.get(2));
+        world.run(30_000);
+
+        assertThat(state().removed()).isEmpty();
+        assertThat(nodes.get(2).waitingFor()).contains("have not caught up");
+
+        world.loses = message -> false;
+        world.until(() -> nodes.get(2).ready);
+        assertThat(nodes.get(0).values(bucket, "twice", 1)).containsExactly("v");
+    }
+
+    /** Writes a key to the second and the third node, and leaves only the second running. */
+    private void putWithoutFirstNode() {
+        world.run(5_000);
+        nodes.get(0).kill();
+        assertThat(nodes.get(2).put(bucket, "twice", "v").failure).isNull();
+        nodes.get(2).kill();
+    }
+
+    private TestStorage startAsDamaged(WorldNode node) {
+        ClusterId cluster = nodes.get(1).node.state().orElseThrow().id();
+        node.options = config -> config.with(NodeOptions.REJOINS, cluster);
+        return startEmpty(node);
     }
 
     private void start(int size, BucketOptions options) {

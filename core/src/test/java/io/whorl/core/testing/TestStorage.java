@@ -7,6 +7,7 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
+import io.whorl.core.store.StoredSize;
 import io.whorl.core.version.ByteKey;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -41,7 +42,7 @@ public final class TestStorage implements StorageEngine {
     public StorageException readFailure;
     /** True to make every batch fail for lack of space. */
     public boolean full;
-    /** True to report a lack of space and still accept batches, as a full disk does for deletes. */
+    /** True to report a lack of space and to accept only batches that add no value, as a full disk does. */
     public boolean onlyReserveLeft;
     /** The number of further batches for which there is space. */
     public int remainingBatches = Integer.MAX_VALUE;
@@ -195,7 +196,9 @@ public final class TestStorage implements StorageEngine {
     public void apply(WriteBatch batch) {
         onApply.run();
         check();
-        if (full || remainingBatches == 0) {
+        if (full
+                || remainingBatches == 0
+                || (onlyReserveLeft && StoredSize.addsValues(batch, key -> get(Space.RECORDS, key)))) {
             throw new StorageException(StorageErrorType.FULL, "less than 64 MiB are free");
         }
         if (failingApplies > 0) {

@@ -297,6 +297,11 @@ final class GossipModel {
         }
 
         @Override
+        public Optional<String> incompleteReplicas() {
+            return Optional.empty();
+        }
+
+        @Override
         public Optional<Boolean> isPersistent(NodeId member) {
             return Optional.of(true);
         }

@@ -74,7 +74,8 @@ final class ClusterMessageCodec {
                 .setMember(FieldCodec.member(m.member()))
                 .setFirstContactPoint(m.firstContactPoint())
                 .setReplaces(m.replaces().map(NodeId::value).orElse(0L))
-                .setPersistent(m.persistent());
+                .setPersistent(m.persistent())
+                .setDamaged(m.damaged());
     }
 
     private static Wire.Seeking.Builder encode(StillDiscovering m) {
@@ -104,7 +105,8 @@ final class ClusterMessageCodec {
                 FieldCodec.member(m.hasMember(), m.getMember()),
                 m.getFirstContactPoint(),
                 m.getReplaces() == 0 ? Optional.empty() : Optional.of(new NodeId(m.getReplaces())),
-                m.getPersistent());
+                m.getPersistent(),
+                m.getDamaged());
     }
 
     private static StillDiscovering decode(Wire.Seeking m) {

@@ -47,7 +47,9 @@ final class DataMessageCodec {
                 .setRequest(m.request())
                 .setLasting(m.persistent())
                 .setUnfinished(m.incompleteReplicas())
-                .setHints(m.hints());
+                .setHints(m.hints())
+                .setDamaged(m.damagedReplicas())
+                .setLagging(m.laggingReplicas());
         for (BucketKeyCount bucket : m.buckets()) {
             report.addBuckets(DataWire.KeptKeys.newBuilder()
                     .setBucket(bucket.bucket())
@@ -113,7 +115,9 @@ final class DataMessageCodec {
                 m.getLasting(),
                 FieldCodec.nonNegative(m.getUnfinished(), "a number of replicas"),
                 number(m.getHints(), "hints"),
-                buckets);
+                buckets,
+                FieldCodec.nonNegative(m.getDamaged(), "a number of replicas"),
+                FieldCodec.nonNegative(m.getLagging(), "a number of replicas"));
     }
 
     private static long number(long value, String what) {

@@ -279,7 +279,8 @@ public final class MessageGenerator {
                     RegisterAttributes.NONE),
             () -> new MoveMessage.SeenSetsRequest(upTo(255), number(), flag()),
             () -> new MoveMessage.SeenSetsResponse(upTo(255), number(), flag(), seenSets()),
-            () -> new DiscoverCluster(member(), text(), flag() ? Optional.empty() : Optional.of(node()), flag()),
+            () -> new DiscoverCluster(
+                    member(), text(), flag() ? Optional.empty() : Optional.of(node()), flag(), flag()),
             () -> new ClusterMessage.StillDiscovering(flag(), text()),
             () -> new ClusterMessage.JoinRejected(text()),
             () -> new ClusterMessage.Vote(member(), text()),
@@ -317,7 +318,7 @@ public final class MessageGenerator {
             () -> new ClientMessage.Call(number(), positive(), bytes(), number(), number()),
             () -> new ClientMessage.CallResponse(number(), bytes()),
             () -> new DataReportRequest(number()),
-            () -> new DataReport(number(), flag(), upTo(50), upTo(50), keyCounts()),
+            () -> new DataReport(number(), flag(), upTo(50), upTo(50), keyCounts(), upTo(50), upTo(50)),
             () -> new DataMessage.LossAccepted(number(), upTo(50) - 1),
             () -> new DataMessage.KnownLosses(List.of(new DataMessage.KnownLoss(
                     positive(),

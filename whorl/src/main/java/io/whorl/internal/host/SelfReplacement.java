@@ -20,6 +20,7 @@ import io.whorl.storage.directory.SetAsideDatabases;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * aside, and asks to join like any node with an empty directory. The cluster agrees only if the other members have all
  * data ({@link LastCopyCheck}). A node that ends before it is admitted puts the database back.
  *
- * <p>That check counts replicas, and does not know what they lack. A database that still opens is therefore used until
+ * <p>The members cannot know of writes that only this node has. A database that still opens is therefore used until
  * the peers have its writes. If the node fails before that, the database is replaced but never deleted.
  */
 public final class SelfReplacement {
@@ -222,15 +223,23 @@ public final class SelfReplacement {
 
     /** Gives up the damaged databases of a cluster that does not need them. */
     public void discardDamaged(ClusterId cluster) throws IOException {
-        for (Path damaged : setAside.databases()) {
-            if (!ReplacementMarker.HANDING_OVER.isIn(damaged)
-                    && RejoinNote.read(damaged)
-                            .filter(note -> note.cluster().equals(cluster))
-                            .isPresent()) {
-                LOG.info("Deleting the damaged database {}, whose data the other members have", damaged);
-                setAside.discard(damaged);
-            }
+        for (Path damaged : discardable(cluster)) {
+            LOG.info("Deleting the damaged database {}, whose data the other members have", damaged);
+            setAside.discard(damaged);
         }
+    }
+
+    /** Returns true if {@link #discardDamaged} would give up a database. */
+    public boolean hasDiscardable(ClusterId cluster) {
+        return !discardable(cluster).isEmpty();
+    }
+
+    private List<Path> discardable(ClusterId cluster) {
+        return setAside.databases().stream()
+                .filter(damaged -> !ReplacementMarker.HANDING_OVER.isIn(damaged))
+                .filter(damaged ->
+                        RejoinNote.read(damaged).map(RejoinNote::cluster).equals(Optional.of(cluster)))
+                .toList();
     }
 
     /** See {@link SetAsideDatabases#deleteDiscardedFile}. */

@@ -23,6 +23,7 @@ import io.whorl.internal.HostOptions;
 import io.whorl.internal.admin.RollingRestart;
 import io.whorl.internal.host.NodeResources;
 import io.whorl.internal.host.NodeThreads;
+import io.whorl.internal.host.SelfReplacement;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.CallbackExecutor;
 import java.time.Duration;
@@ -90,8 +91,9 @@ final class NodeSupervisor {
         this.admitted = admitted;
         this.lane = resources.lanes().cluster();
         this.openedAt = lane.nanoTime();
-        this.replacement =
-                resources.replacement().map(own -> new ReplacementMonitor(own, node.monitor(), lane, this::onDamaged));
+        this.replacement = resources
+                .replacement()
+                .map(own -> new ReplacementMonitor(own, node, lane, damage -> onDamaged(own, damage)));
     }
 
     /** @throws StartFailedException if the protocol cannot start; the node is then closed */
@@ -218,9 +220,11 @@ final class NodeSupervisor {
         stopFromWithin(new StopReason(left ? StopReason.Kind.LEFT : StopReason.Kind.REMOVED, reason, Optional.empty()));
     }
 
-    private void onDamaged(StorageException damage) {
+    private void onDamaged(SelfReplacement own, StorageException damage) {
         if (shutdown.reason() == null) {
-            onFatalError("node " + node.id() + " stops itself: " + damage.getMessage(), damage);
+            String reason = "node " + node.id() + " stops itself: " + damage.getMessage();
+            shutdown.rejectRequests(new StopReason(StopReason.Kind.FAILED, reason, Optional.of(damage)));
+            new DamagedNodeStop(own, node, lane, () -> onFatalError(reason, damage)).begin();
         }
     }
 

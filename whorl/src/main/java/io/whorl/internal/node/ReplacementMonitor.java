@@ -1,6 +1,8 @@
 package io.whorl.internal.node;
 
+import io.whorl.core.cluster.ReplicaSurvey;
 import io.whorl.core.membership.LastCopyCheck;
+import io.whorl.core.node.Node;
 import io.whorl.core.node.NodeMonitor;
 import io.whorl.core.shard.LaneStatus;
 import io.whorl.core.spi.Lane;
@@ -9,7 +11,6 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.RebalanceProgress;
 import io.whorl.internal.host.SelfReplacement;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -17,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The part of a {@link SelfReplacement} that needs a running node. It stops a damaged node at a moment when the cluster
- * can replace it and has its writes, and deletes the damaged database afterwards. Runs on the cluster lane.
+ * The part of a {@link SelfReplacement} that needs a running node. It begins the {@link DamagedNodeStop} when the cluster
+ * can replace the node and has its writes, and deletes the damaged database afterwards. Runs on the cluster lane.
  */
 final class ReplacementMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacementMonitor.class);
@@ -32,15 +33,17 @@ final class ReplacementMonitor {
 
     private final SelfReplacement replacement;
     private final NodeMonitor node;
+    private final ReplicaSurvey survey;
     private final Lane lane;
     private final Consumer<StorageException> stop;
     private boolean hasDamagedFiles = true;
     private int handOverPolls;
     private volatile boolean started;
 
-    ReplacementMonitor(SelfReplacement replacement, NodeMonitor node, Lane lane, Consumer<StorageException> stop) {
+    ReplacementMonitor(SelfReplacement replacement, Node node, Lane lane, Consumer<StorageException> stop) {
         this.replacement = replacement;
-        this.node = node;
+        this.node = node.monitor();
+        this.survey = node.dataReports().survey();
         this.lane = lane;
         this.stop = stop;
     }
@@ -71,36 +74,28 @@ final class ReplacementMonitor {
         if (damage.isPresent()
                 && LastCopyCheck.objectionToSelfReplacement(state, node.id(), node::isReachable)
                         .isEmpty()) {
-            collectStatus(lanes -> stopIfHandedOver(lanes, damage.get()));
+            node.collectStatus(new LaneResults<>(node, lane, lanes -> stopIfHandedOver(lanes, damage.get())));
         } else {
             handOverPolls = 0;
             lane.schedule(hasDamagedFiles && deleteDamagedFile(state) ? DELETE_PAUSE_NANOS : POLL_NANOS, this::poll);
         }
     }
 
-    private void collectStatus(Consumer<List<LaneStatus>> consumer) {
-        int count = node.queues().size();
-        List<LaneStatus> lanes = new ArrayList<>();
-        node.collectStatus(status -> lane.schedule(0, () -> {
-            lanes.add(status);
-            if (lanes.size() == count) {
-                consumer.accept(lanes);
-            }
-        }));
-    }
-
+    /** A quarantined peer needs this node's replica for its rebuild, however long that takes. */
     private void stopIfHandedOver(List<LaneStatus> lanes, StorageException damage) {
-        boolean isAhead = lanes.stream().anyMatch(ReplacementMonitor::hasWritesToPassOn);
-        if (isAhead && ++handOverPolls < MAX_HAND_OVER_POLLS) {
+        boolean isAhead = hasHints(node) || lanes.stream().anyMatch(ReplacementMonitor::hasWritesToPassOn);
+        if (!survey.arePeersIntact() || (isAhead && ++handOverPolls < MAX_HAND_OVER_POLLS)) {
             lane.schedule(POLL_NANOS, this::poll);
-            return;
+        } else {
+            stop.accept(damage);
         }
-        replacement.endHandOver(!isAhead
-                && lanes.stream().allMatch(status -> status.quarantined().isEmpty()));
-        stop.accept(damage);
     }
 
-    /** Every peer must have a write, because any one of them may be quarantined. A quarantined replica sends nothing. */
+    static boolean hasHints(NodeMonitor node) {
+        return node.hintBudget().targets().stream().anyMatch(target -> target.count() > 0);
+    }
+
+    /** Every peer should have a write, because any one may have unnoticed damage. A quarantined replica sends nothing. */
     private static boolean hasWritesToPassOn(LaneStatus status) {
         return status.repair().stream()
                 .anyMatch(peer -> peer.ahead() > 0 && !status.quarantined().containsKey(peer.replica()));
@@ -109,7 +104,7 @@ final class ReplacementMonitor {
     private boolean deleteDamagedFile(ClusterState state) {
         try {
             hasDamagedFiles = replacement.hasDamagedFiles();
-            if (hasDamagedFiles && mayDiscard(state)) {
+            if (replacement.hasDiscardable(state.id()) && mayDiscard(state)) {
                 replacement.discardDamaged(state.id());
             }
             return replacement.deleteDiscardedFile();
@@ -124,6 +119,7 @@ final class ReplacementMonitor {
     private boolean mayDiscard(ClusterState state) {
         return node.dataLosses().isEmpty()
                 && (RebalanceProgress.isStable(state)
-                        || (node.isStorageFull() && RebuildMonitor.allMembersReachable(node, state)));
+                        || (node.isStorageFull() && RebuildMonitor.allMembersReachable(node, state)))
+                && survey.arePeersIntact();
     }
 }

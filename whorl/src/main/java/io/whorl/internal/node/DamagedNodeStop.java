@@ -1,0 +1,68 @@
+package io.whorl.internal.node;
+
+import io.whorl.core.node.Node;
+import io.whorl.core.spi.Lane;
+import io.whorl.internal.host.SelfReplacement;
+import java.util.function.Consumer;
+
+/**
+ * Stops a node whose database is beyond repair, and decides what the next start may do with that database. Runs on the
+ * cluster lane.
+ *
+ * <p>A node accepts writes until its last moment. It therefore drains, lets its peers confirm those writes, and closes the
+ * protocol, before it looks for writes that no peer has.
+ */
+final class DamagedNodeStop {
+    private static final long POLL_NANOS = 50_000_000L;
+
+    private final SelfReplacement replacement;
+    private final Node node;
+    private final Lane lane;
+    private final long deadline;
+    private final Runnable onClosed;
+    private boolean isDrained;
+
+    DamagedNodeStop(SelfReplacement replacement, Node node, Lane lane, Runnable onClosed) {
+        this.replacement = replacement;
+        this.node = node;
+        this.lane = lane;
+        this.deadline = lane.nanoTime() + NodeSupervisor.DRAIN_TIMEOUT.toNanos();
+        this.onClosed = onClosed;
+    }
+
+    /** Called once the host rejects new requests. */
+    void begin() {
+        node.drain(() -> isDrained = true);
+        lane.schedule(POLL_NANOS, this::poll);
+    }
+
+    private void poll() {
+        boolean wasDrained = isDrained;
+        findUnsharedWrites(found -> {
+            if ((wasDrained && !found) || lane.nanoTime() - deadline >= 0) {
+                node.close(() -> findUnsharedWrites(this::recordOutcome));
+            } else {
+                lane.schedule(POLL_NANOS, this::poll);
+            }
+        });
+    }
+
+    private void findUnsharedWrites(Consumer<Boolean> consumer) {
+        node.monitor()
+                .findUnsharedWrites(
+                        new LaneResults<>(node.monitor(), lane, found -> consumer.accept(found.contains(true))));
+    }
+
+    private void recordOutcome(boolean hasUnsharedWrites) {
+        node.monitor().collectStatus(new LaneResults<>(node.monitor(), lane, lanes -> {
+            if (hasUnsharedWrites) {
+                replacement.suspendHandOver();
+            } else {
+                replacement.endHandOver(!ReplacementMonitor.hasHints(node.monitor())
+                        && lanes.stream()
+                                .allMatch(status -> status.quarantined().isEmpty()));
+            }
+            onClosed.run();
+        }));
+    }
+}
