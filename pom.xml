@@ -53,6 +53,7 @@
     <module>extensions/spring-boot-starter</module>
     <module>benchmarks</module>
     <module>${whorl.examples}</module>
+    <module>src/races</module>
     <module>src/test</module>
   </modules>
 
@@ -522,7 +523,7 @@
                 <arguments>
                   <argument>-J-XX:+UseSerialGC</argument>
                   <argument>-J-XX:TieredStopAtLevel=1</argument>
-                  <argument>-Xlint:-requires-transitive-automatic</argument>
+                  <argument>-Xlint:-requires-transitive-automatic,-module</argument>
                   <argument>--release</argument>
                   <argument>${maven.compiler.release}</argument>
                   <argument>--module-path</argument>
