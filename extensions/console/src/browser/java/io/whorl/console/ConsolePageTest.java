@@ -140,7 +140,7 @@ class ConsolePageTest {
             browser.get(bound.uri().toString());
             soon.untilAsserted(() -> assertThat(texts(".zone-state"))
                     .hasSize(2)
-                    .allMatch(text -> text.matches("up to date · .*B/s to other zones")));
+                    .allMatch(text -> text.matches("[^·]*B/s to other zones")));
 
             regions.splitZones("berlin", "paris");
             List.of("alice", "bob").forEach(key -> carts.put(key, "book"));

@@ -12,7 +12,6 @@ import io.whorl.api.RingStatus;
 import io.whorl.api.Standing;
 import io.whorl.internal.status.QuorumLoss;
 import io.whorl.internal.status.ZoneHealth;
-import io.whorl.internal.status.ZoneMetric;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -74,7 +73,7 @@ final class ClusterOverview {
 
     /**
      * @param cutFrom the zones with which it has no working link, although both respond to the console
-     * @param writesBehind the most writes that an observable member of another zone has, and this zone may lack
+     * @param writesBehind the zone's {@linkplain ZoneLagFilter#backlog backlog}; 0 while the zone keeps up
      * @param bytesPerSecond what it sends to the observable members of other zones
      */
     record ZoneReport(
@@ -108,7 +107,7 @@ final class ClusterOverview {
                 source.isNode() ? Optional.of(newest.address()) : Optional.empty(),
                 newest.epoch(),
                 members,
-                zones.stream().map(zone -> describe(zone, metrics.values())).toList(),
+                zones.stream().map(this::describe).toList(),
                 ranks(current.ring(), members),
                 moves(newest, all),
                 newest.slotsLeft(),
@@ -119,12 +118,9 @@ final class ClusterOverview {
                 ClusterWarning.of(quorumLosses, members, zones, all, metrics));
     }
 
-    private ZoneReport describe(ZoneHealth zone, Collection<Metrics> metrics) {
-        OptionalLong writesBehind = metrics.stream()
-                .map(member -> member.gauges().get(ZoneMetric.EVENTS_BEHIND.nameFor(zone.name())))
-                .filter(Objects::nonNull)
-                .mapToLong(Long::longValue)
-                .max();
+    private ZoneReport describe(ZoneHealth zone) {
+        boolean isUnreachable = zone.away() || !zone.cutFrom().isEmpty();
+        OptionalLong writesBehind = traffic.zoneLags().backlog(zone.name(), isUnreachable);
         return new ZoneReport(zone.name(), zone.away(), zone.cutFrom(), writesBehind, traffic.bytesFrom(zone.name()));
     }
 

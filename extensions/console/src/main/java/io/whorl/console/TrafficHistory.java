@@ -33,6 +33,7 @@ final class TrafficHistory {
 
     private final MemberPoller<TimedMetrics> poller;
     private final Deque<TrafficSample> samples = new ArrayDeque<>();
+    private final ZoneLagFilter zoneLags = new ZoneLagFilter();
     private volatile Map<String, TimedMetrics> previous = Map.of();
 
     /** The bytes per second that the observable members have lately received from each other zone. */
@@ -78,6 +79,9 @@ final class TrafficHistory {
                 .flatMap(before -> between(before, now))
                 .ifPresent(intervals::add));
         previous = current;
+        Map<String, ZoneLagFilter.LagSample> lags = new HashMap<>();
+        current.forEach((id, now) -> lags.put(id, ZoneLagFilter.LagSample.of(now.metrics())));
+        zoneLags.add(lags);
         bytesFromZones = bytesFromZones(intervals);
         if (!intervals.isEmpty()) {
             List<KindTraffic> kinds = Stream.of(RequestKind.values())
@@ -140,6 +144,10 @@ final class TrafficHistory {
     /** Returns the bytes per second that a zone has lately sent to the observable members of other zones, if known. */
     Optional<Double> bytesFrom(String zone) {
         return Optional.ofNullable(bytesFromZones.get(zone));
+    }
+
+    ZoneLagFilter zoneLags() {
+        return zoneLags;
     }
 
     private static long[] toArray(Collection<Long> numbers) {

@@ -87,11 +87,12 @@ function membersCard(cluster) {
 /** A console on a node knows nothing about the lag and the traffic of that node's own zone. */
 function zoneState({ away, cutFrom, writesBehind, bytesPerSecond }, observer) {
   const figures = [
-    writesBehind !== null && (writesBehind === 0 ? 'up to date' : `${plural(writesBehind, 'write')} behind`),
+    writesBehind > 0 && `${plural(writesBehind, 'write')} behind`,
     bytesPerSecond !== null && `${bytes(bytesPerSecond)}/s to ${observer === null ? 'other zones' : 'this node'}`,
   ];
+  const isOwn = observer !== null && writesBehind === null;
   return h('div.zone-state', {},
-    h('span.note', {}, figures.filter(Boolean).join(' · ') || (observer === null ? '' : 'the zone of this node')),
+    h('span.note', {}, figures.filter(Boolean).join(' · ') || (isOwn ? 'the zone of this node' : '')),
     away && pill('away', 'bad'),
     cutFrom.map(other => pill(`cut off from ${other || 'no zone'}`, 'warn')));
 }
