@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Quorums;
+import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
@@ -82,6 +84,26 @@ class TwoNodeClusterTest {
         world.until(() -> failing.ready
                 && RebalanceProgress.slotsLeft(survivor.node.state().orElseThrow()) == 0);
         assertThat(third.values(bucket, "alone", 3)).containsExactly("v");
+    }
+
+    @Test
+    void a_new_member_that_reaches_neither_replica_node_does_not_acknowledge_a_write_alone() {
+        BucketDefinition bucket = survivor.bucket(
+                "b",
+                BucketOptions.builder().replicas(2).readQuorum(2).writeQuorum(2).build());
+        WorldNode third = world.node(3).contacts(survivor, failing);
+        world.loses = sent -> sent.is(MoveMessage.class);
+        third.start();
+        world.until(() -> third.ready);
+        world.isolate(third);
+        world.run(10_000);
+
+        for (int key = 0; key < 20; key++) {
+            assertThat(third.put(bucket, "k" + key, "v").failure)
+                    .isNotNull()
+                    .extracting(Failure::kind)
+                    .isEqualTo(FailureType.QUORUM_UNAVAILABLE);
+        }
     }
 
     @Test

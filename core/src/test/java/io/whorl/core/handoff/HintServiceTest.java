@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Durability;
+import io.whorl.core.message.Envelope;
 import io.whorl.core.message.HintMessage.StoreHint;
+import io.whorl.core.message.Message;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.meter.Counter;
@@ -54,6 +56,20 @@ class HintServiceTest {
         assertThat(cluster.responses(ReplicaMessage.ReadResponse.class).get(2).record())
                 .isEqualTo(Record.empty());
         assertThat(cluster.fallback.node.meters().get(Counter.HINT_READS)).isEqualTo(3);
+    }
+
+    @Test
+    void rejects_the_read_of_a_coordinator_that_does_not_know_the_bucket_yet() {
+        String key = cluster.key("k");
+        Message read = new ReplicaMessage.Read(
+                5, cluster.replica(key), cluster.bucket.fingerprint(), WorldNode.bytes(key), true, false, 1_000_000);
+        long epochBeforeBucket = cluster.bucket.number() - 1;
+
+        cluster.fallback.receive(
+                cluster.coordinator, new Envelope(cluster.fallback.node.incarnation(), epochBeforeBucket, read));
+        world.run(10);
+
+        assertThat(cluster.rejections()).containsExactly(RejectionReason.NOT_A_HOLDER);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.state.RebalanceProgress;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
@@ -68,6 +69,44 @@ class FullDiskTest {
         world.run(10_000);
         assertThat(nodes.get(1).values(bucket, "k", 1)).containsExactly("v");
         assertThat(nodes.get(1).put(bucket, "k", "w").failure).isNull();
+    }
+
+    @Test
+    void a_node_starts_with_a_full_disk_and_serves_reads() {
+        WorldNode node = world.cluster(3).get(0);
+        BucketDefinition bucket = node.bucket("b", BucketOptions.defaults());
+        world.run(100);
+        node.put(bucket, "k", "v");
+        node.kill();
+        // The reserve of a full disk still takes the number of the new incarnation.
+        node.onTransportStart = sink -> node.storage.full = true;
+
+        node.start();
+        world.until(() -> node.ready);
+
+        assertThat(node.values(bucket, "k", 1)).containsExactly("v");
+    }
+
+    @Test
+    void a_join_completes_whenever_the_new_nodes_disk_is_full_for_a_while() {
+        for (int batches = 0; batches < 120; batches += 7) {
+            TestWorld trial = new TestWorld(batches);
+            WorldNode member = trial.cluster(3).get(0);
+            member.bucket("registers", BucketOptions.builder().linearizable().build());
+            WorldNode joiner = trial.node(3).contacts(member);
+            joiner.start();
+            trial.until(() -> joiner.ready);
+            joiner.storage.remainingBatches = batches;
+            trial.run(10_000);
+
+            joiner.storage.remainingBatches = Integer.MAX_VALUE;
+            joiner.storage.full = false;
+            trial.run(60_000);
+
+            assertThat(RebalanceProgress.slotsLeft(member.node.state().orElseThrow()))
+                    .as("slots left if the disk fills after %d batches", batches)
+                    .isZero();
+        }
     }
 
     @Test

@@ -56,6 +56,17 @@ class PeerRepairTest {
     }
 
     @Test
+    void lost_pulls_do_not_count_toward_a_low_rate_limit() {
+        cluster.bytesPerSecond = 4_000;
+        cluster.loses =
+                message -> message.is(ReplicaMessage.Pull.class) && cluster.count(ReplicaMessage.Pull.class) <= 3;
+        behind.connect(first);
+        cluster.run(60);
+
+        assertRepaired();
+    }
+
+    @Test
     void a_peer_whose_records_never_arrive_does_not_keep_the_replica_from_another() {
         cluster.loses = message -> message.from() == first && message.is(ReplicaMessage.PullResponse.class);
         behind.connect(first);

@@ -7,7 +7,10 @@ import io.whorl.api.NodeEvent;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Message;
+import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.shard.ReplicaSnapshot;
@@ -63,6 +66,29 @@ class QuarantineTest {
         assertThat(damaged.values(bucket, "k1", 2))
                 .as("through the other replicas")
                 .containsExactly("w");
+    }
+
+    @Test
+    void a_quarantined_replica_asks_again_after_its_peers_have_rejected_it() {
+        start(BucketOptions.defaults());
+        WorldNode damaged = nodes.get(2);
+        world.holds = message -> message.from() == damaged && message.is(ReplicaMessage.Pull.class);
+        corrupt(damaged, Space.RECORDS, 1);
+        readAll(damaged);
+        world.until(() -> world.held.size() >= 2);
+        world.holds = message -> false;
+
+        for (TestWorld.SentMessage sent : world.held) {
+            ReplicaMessage.Pull pull = (ReplicaMessage.Pull) sent.envelope().message();
+            Message rejection =
+                    new ReplicaMessage.RequestRejected(pull.request(), pull.replica(), RejectionReason.IN_DOUBT, "");
+            damaged.receive(
+                    sent.to(),
+                    new Envelope(damaged.node.incarnation(), sent.envelope().epoch(), rejection));
+        }
+        settle();
+
+        assertHealthy();
     }
 
     @Test

@@ -282,6 +282,32 @@ class StalledMoveTest {
     }
 
     @Test
+    void an_excluded_node_erases_the_replicas_that_it_has_not_opened_when_their_bucket_is_dropped() {
+        bootstrap(4, strict(3));
+        WorldNode away = nodes.get(3);
+        NodeId awayId = away.id();
+        // The second bucket keeps the move from ending with the drop.
+        nodes.get(0).bucket("other", strict(3));
+        IntStream.range(0, state(away).ring().partitions())
+                .forEach(partition -> away.put(bucket, keyOf(partition), "v"));
+        away.kill();
+        world.loses = message -> message.is(MoveMessage.SeenSetsResponse.class);
+        change(nodes.get(0), new ClusterChange.Leave(awayId));
+        world.until(() -> move(nodes.get(0), MovePhase.EXCLUDED, awayId).isPresent());
+        away.start();
+        world.until(() -> away.ready && move(away, MovePhase.EXCLUDED, awayId).isPresent());
+        away.kill();
+        away.start();
+        world.until(() -> away.ready);
+        assertThat(away.storage.entries(Space.RECORDS)).isNotEmpty();
+
+        change(nodes.get(0), new ClusterChange.DropBucket(bucket.number()));
+        world.run(5_000);
+
+        assertThat(away.storage.entries(Space.RECORDS)).isEmpty();
+    }
+
+    @Test
     void a_leaving_node_stays_a_member_until_its_last_hint_is_delivered() {
         bootstrap(
                 4,
