@@ -2,6 +2,9 @@
  * Lets a modular application declare only {@code requires io.whorl}. Without this descriptor, nothing would require the
  * libraries that are explicit modules, so they would not be resolved.
  *
+ * <p>The internal packages are exported only to Whorl's own modules, so an application cannot compile against them. The
+ * module is open, so those modules also work from the class path, where Maven puts the testkit.
+ *
  * <p>This file is kept apart from the other sources. Otherwise Maven would compile all of them as a module, and would
  * fail to find the required modules in a build that has not packaged jars.
  */
@@ -17,19 +20,19 @@ open module io.whorl {
     requires rocksdbjni;
 
     exports io.whorl;
-    exports io.whorl.internal;
-    exports io.whorl.internal.bucket;
-    exports io.whorl.internal.catalog;
-    exports io.whorl.internal.changes;
-    exports io.whorl.internal.client;
-    exports io.whorl.internal.handle;
-    exports io.whorl.internal.host;
-    exports io.whorl.internal.lane;
-    exports io.whorl.internal.node;
-    exports io.whorl.internal.platform;
-    exports io.whorl.internal.raw;
-    exports io.whorl.internal.register;
-    exports io.whorl.internal.request;
-    exports io.whorl.internal.scan;
-    exports io.whorl.internal.status;
+    exports io.whorl.internal to io.whorl.backup, io.whorl.cli, io.whorl.console, io.whorl.server, io.whorl.testkit;
+    exports io.whorl.internal.bucket to io.whorl.backup;
+    exports io.whorl.internal.catalog to io.whorl.cli;
+    exports io.whorl.internal.changes to io.whorl.backup;
+    exports io.whorl.internal.client to io.whorl.testkit;
+    exports io.whorl.internal.handle to io.whorl.backup, io.whorl.bucket4j;
+    exports io.whorl.internal.host to io.whorl.testkit;
+    exports io.whorl.internal.lane to io.whorl.testkit;
+    exports io.whorl.internal.node to io.whorl.backup, io.whorl.testkit;
+    exports io.whorl.internal.platform to io.whorl.backup, io.whorl.testkit;
+    exports io.whorl.internal.raw to io.whorl.backup, io.whorl.cli, io.whorl.console;
+    exports io.whorl.internal.register to io.whorl.backup, io.whorl.cli, io.whorl.shedlock, io.whorl.testkit;
+    exports io.whorl.internal.request to io.whorl.backup;
+    exports io.whorl.internal.scan to io.whorl.backup;
+    exports io.whorl.internal.status to io.whorl.cli, io.whorl.console;
 }

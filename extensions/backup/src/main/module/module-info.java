@@ -5,5 +5,5 @@ open module io.whorl.backup {
     requires org.slf4j;
 
     exports io.whorl.backup;
-    exports io.whorl.backup.bucket;
+    exports io.whorl.backup.bucket to io.whorl.cli;
 }

@@ -1,6 +1,7 @@
 package io.whorl.product;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.whorl.support.JavaCommand;
@@ -123,22 +124,35 @@ class ModulesTest {
                 "testkit",
                 "extensions/backup",
                 "extensions/bucket4j",
+                "extensions/cli",
                 "extensions/console",
                 "extensions/json",
                 "extensions/micrometer",
+                "extensions/server",
+                "extensions/shedlock",
                 "extensions/spring-boot-starter"
             })
     void whorl_exports_the_internal_packages_that_an_optional_module_imports(String module) throws Exception {
         String descriptor = Files.readString(Path.of("../../whorl/src/main/module/module-info.java"));
+        String name = "io.whorl." + module.replaceAll("extensions/|-boot-starter", "");
         try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 INTERNAL_IMPORT
                         .matcher(Files.readString(file))
                         .results()
-                        .forEach(match ->
-                                assertThat(descriptor).as("for %s", file).contains("exports " + match.group(1) + ";"));
+                        .forEach(match -> assertThat(descriptor)
+                                .as("for %s", file)
+                                .containsPattern("exports " + match.group(1) + " to[^;]* " + name + "[,;]"));
             }
         }
+    }
+
+    @Test
+    void an_application_module_cannot_use_an_internal_package() {
+        String application = "package shop; class Shop { io.whorl.internal.node.EmbeddedNode node; }";
+
+        assertThatThrownBy(() -> compile("--module-path", DESCRIPTOR, application))
+                .hasMessageContaining("io.whorl.internal.node");
     }
 
     @Test
