@@ -4,6 +4,7 @@ import io.whorl.benchmarks.aged.SteadyChurn.MeasuredRequest;
 import io.whorl.benchmarks.options.NamedArguments;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
@@ -20,8 +21,8 @@ import java.util.stream.IntStream;
  * Ages a cluster on virtual time, and compares it with a fresh one that has the same live data. Exits with 1 if the stored
  * bytes, the heap or the CPU time of a request exceed 1.3 times those of the fresh cluster.
  *
- * <p>The nodes run on the simulator's disks and network. The figures therefore show what Whorl stores and computes, without
- * RocksDB's files and without the encoding of messages.
+ * <p>The nodes run on the simulator's disks and network. The CPU times therefore leave out RocksDB and the encoding of
+ * messages. To measure files, the batches of one node also go to a {@link RocksCopy}.
  *
  * <p>Options: {@code --restarts}, {@code --visitors} (the nodes that come and go), {@code --partitions} and {@code --keys}.
  */
@@ -40,22 +41,36 @@ public final class AgedBenchmark {
     /** Long enough for what a cluster keeps for a fixed time, such as expired values and tombstones, to go. */
     private static final Duration IDLE_TIME = Duration.ofMinutes(11);
 
+    /** The real time within which an engine compacts a small database after its last change. */
+    private static final Duration PURGE_TIME = Duration.ofSeconds(90);
+
     private boolean isWithinBound = true;
 
     private AgedBenchmark() {}
 
-    public static void main(String[] args) {
+    public static void main(String[] args) throws IOException, InterruptedException {
         NamedArguments options = NamedArguments.of("--restarts 1000 --visitors 100 --partitions 16 --keys 5000")
                 .with(args);
         AgedBenchmark benchmark = new AgedBenchmark();
-        VirtualTime.run(world -> benchmark.run(world, options));
+        try (RocksCopy freshFiles = new RocksCopy();
+                RocksCopy agedFiles = new RocksCopy()) {
+            VirtualTime.run(world -> benchmark.run(world, options, freshFiles, agedFiles));
+            Thread.sleep(PURGE_TIME.toMillis());
+            benchmark.compareBytes(
+                    "KiB of RocksDB's table files, one node", freshFiles.fileBytes(true), agedFiles.fileBytes(true));
+            System.out.println("bytes of other files, fresh: " + freshFiles.fileBytes(false));
+            System.out.println("bytes of other files, aged: " + agedFiles.fileBytes(false));
+        }
         System.exit(benchmark.isWithinBound ? 0 : 1);
     }
 
-    private void run(World world, NamedArguments options) throws InterruptedException {
-        AgingCluster aged = new AgingCluster(world, options.integer("--partitions"), options.integer("--keys"));
+    private void run(World world, NamedArguments options, RocksCopy freshFiles, RocksCopy agedFiles)
+            throws InterruptedException {
+        AgingCluster aged =
+                new AgingCluster(world, options.integer("--partitions"), options.integer("--keys"), agedFiles);
         aged.age(options.integer("--restarts"), options.integer("--visitors"));
-        AgingCluster fresh = new AgingCluster(world, options.integer("--partitions"), options.integer("--keys"));
+        AgingCluster fresh =
+                new AgingCluster(world, options.integer("--partitions"), options.integer("--keys"), freshFiles);
         for (int round = 0; round < COMMON_ROUNDS; round++) {
             aged.useThroughEveryCaller();
             fresh.useThroughEveryCaller();
@@ -64,6 +79,8 @@ public final class AgedBenchmark {
         world.sleep(IDLE_TIME);
         aged.verify();
         fresh.verify();
+        freshFiles.stopFollowing();
+        agedFiles.stopFollowing();
         System.out.printf(Locale.ROOT, "%-48s %10s %10s %6s%n", "", "fresh", "aged", "ratio");
         compareBytes("stored KiB, all nodes", fresh.storedBytes(), aged.storedBytes());
         compareBytes("heap KiB, the node that never restarted", fresh.heapBytes(), aged.heapBytes());

@@ -25,13 +25,14 @@ final class AgingCluster {
     private final SimulatedCluster cluster;
     private final SteadyChurn churn;
 
-    AgingCluster(World world, int partitions, int keys) throws InterruptedException {
+    AgingCluster(World world, int partitions, int keys, RocksCopy files) throws InterruptedException {
         this.world = world;
         // The name seeds the lanes and the latency, which must be the same in both clusters.
         this.cluster = world.cluster("measured")
                 .nodes(NODES)
                 .options(config -> withDefaults(config).with(NodeOptions.PARTITIONS, partitions))
                 .start();
+        files.follow(cluster.hosts().get(0).disk());
         this.churn = new SteadyChurn(world.home().platform(), keys);
         churn.load(cluster.node(0));
     }
