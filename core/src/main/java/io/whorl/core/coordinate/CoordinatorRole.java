@@ -216,6 +216,11 @@ final class CoordinatorRole {
         return new ClaimResponse(claim.request(), claim.replica(), true, wasCoordinator, seen());
     }
 
+    /** Drops the open claim of a node that has left the cluster. */
+    void forget(NodeId peer) {
+        claims.remove(peer);
+    }
+
     /** Returns true if the claims show that the node may have the role. While the role is moving, any node may. */
     boolean mayBeWith(NodeId node) {
         return node.equals(successor)

@@ -192,6 +192,7 @@ public final class CoordinatorRoles {
 
     /** Drops what is known about a node that is neither a member nor connected. */
     public void forget(NodeId peer) {
+        roles.values().forEach(role -> role.forget(peer));
         arrivals.remove(peer);
     }
 

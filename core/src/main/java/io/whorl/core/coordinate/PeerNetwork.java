@@ -56,9 +56,6 @@ public interface PeerNetwork {
     /** Returns true if a hint on some member may still deliver a write that no replica knows of. */
     boolean mayHintsBeInFlight();
 
-    /** Returns true if every member has reported within this time that it has no hints. */
-    boolean haveAllReportedNoHints(long withinNanos);
-
     /** Asks the failure detector to probe a node, because a request to that node has timed out. */
     void probe(NodeId node);
 

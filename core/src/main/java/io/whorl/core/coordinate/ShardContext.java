@@ -20,7 +20,9 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.transfer.StoppedReads;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -69,6 +71,8 @@ public final class ShardContext implements ReplicaContext {
     private final UpdateFences updateFences = new UpdateFences(this);
     private final CoordinatorRoles roles = new CoordinatorRoles(this);
     private final SubtotalClaims subtotalClaims = new SubtotalClaims(this);
+    private final SubtotalGrants subtotalGrants = new SubtotalGrants(this);
+    private final Map<NodeId, Long> peerIncarnations = new TreeMap<>();
 
     private ClusterState state;
     private String zone = "";
@@ -136,9 +140,14 @@ public final class ShardContext implements ReplicaContext {
         return roles;
     }
 
-    /** Returns the claims with which adds take over abandoned subtotals. */
+    /** Returns the claims with which adds fold abandoned subtotals. */
     public SubtotalClaims subtotalClaims() {
         return subtotalClaims;
+    }
+
+    /** Returns the part that responds to those claims. */
+    public SubtotalGrants subtotalGrants() {
+        return subtotalGrants;
     }
 
     // ---- time
@@ -180,8 +189,9 @@ public final class ShardContext implements ReplicaContext {
         return node.network.mayHintsBeInFlight();
     }
 
-    boolean haveAllReportedNoHints(long withinNanos) {
-        return node.network.haveAllReportedNoHints(withinNanos);
+    /** Returns the incarnation of each peer with which this lane communicates. Only the shard changes the map. */
+    public Map<NodeId, Long> peerIncarnations() {
+        return peerIncarnations;
     }
 
     @Override
@@ -219,6 +229,7 @@ public final class ShardContext implements ReplicaContext {
     public void adopt(ClusterState newer) {
         roles.onStateChanged(state, newer);
         subtotalClaims.onStateChanged(state, newer);
+        siblingThrottle.forgetDropped(newer);
         state = newer;
         zone = newer.zoneOf(node.self);
         slots = new KeySlotsCache(newer, zone, false);

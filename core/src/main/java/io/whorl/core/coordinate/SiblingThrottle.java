@@ -3,6 +3,7 @@ package io.whorl.core.coordinate;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
@@ -94,6 +95,14 @@ public final class SiblingThrottle {
                 keyOf(params),
                 new ThrottledKey(record.siblingDots(), siblings, now + bytes * NANOS_PER_SECOND / BYTES_PER_SECOND));
         warn(params, siblings);
+    }
+
+    /** Forgets the keys and the warnings of dropped buckets. */
+    void forgetDropped(ClusterState state) {
+        throttledKeys
+                .keySet()
+                .removeIf(key -> state.bucket(key.replica.bucket()).isEmpty());
+        warnedSiblings.keySet().removeIf(bucket -> state.bucket(bucket).isEmpty());
     }
 
     private void warn(RequestParameters params, int siblings) {

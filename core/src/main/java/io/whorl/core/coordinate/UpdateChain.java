@@ -143,8 +143,14 @@ final class UpdateChain {
         return subtotals.size() > 1;
     }
 
-    /** Returns true if another replica's subtotal has vanished since the latest add, as it does in a delete. */
+    /**
+     * Returns true if another replica's subtotal has vanished since the latest add, as it does in a delete. If a carry
+     * remains, the cause was a fold.
+     */
     boolean hasLostSubtotal(Record counter) {
+        if (counter.siblings().stream().anyMatch(Subtotal::isOfFold)) {
+            return false;
+        }
         return subtotals.stream()
                 .mapToLong(subtotal -> Subtotal.of(subtotal).origin())
                 .filter(owner -> owner != Subtotal.FALLBACK && owner == CounterRestart.untagged(owner))

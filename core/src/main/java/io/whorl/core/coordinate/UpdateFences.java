@@ -161,12 +161,6 @@ public final class UpdateFences {
                 || (mayBePartial && chain.latestOf(counter.siblings()) != null && chain.hasLostSubtotal(counter));
     }
 
-    /** Returns true if this shard has just coordinated an update or an add of the key. */
-    boolean hasRecentChain(Replica replica, byte[] key) {
-        UpdateChain chain = chains.get(new HashedKey(replica, key));
-        return chain != null && chain.isRecent(shard.now());
-    }
-
     private boolean isBeingDeleted(HashedKey key) {
         return ownDeletes.containsKey(key);
     }

@@ -98,6 +98,11 @@ public final class HintStore {
         return stored.mayContainDotsOf(incarnations);
     }
 
+    /** Returns true if a hint for the replica is stored. */
+    public boolean hasHints(ReplicaId id) {
+        return !stored.counts().targets(id).isEmpty();
+    }
+
     /** Sets the listener that is called on the lane with the target of each hint that was stored or changed. */
     public void onStored(Consumer<NodeId> listener) {
         onStored = listener;

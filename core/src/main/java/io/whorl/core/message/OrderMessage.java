@@ -5,7 +5,7 @@ import io.whorl.core.version.DotSet;
 import java.util.function.UnaryOperator;
 
 /**
- * The messages with which a replica node takes over the coordination of a replica's updates, or a counter's abandoned
+ * The messages with which a replica node takes over the coordination of a replica's updates, or folds a counter's abandoned
  * subtotals. See docs/internals/order.md, "Handing over the coordination", and docs/internals/replication.md, "Counters".
  */
 public sealed interface OrderMessage extends ReplicaMessage {
@@ -54,8 +54,13 @@ public sealed interface OrderMessage extends ReplicaMessage {
         }
     }
 
-    /** Asks a replica node which subtotals of a counter the sender's next add may take over. */
-    record SubtotalClaim(long request, ReplicaId replica, long fingerprint, byte[] key)
+    /**
+     * Asks a member which subtotals of a counter the sender may fold.
+     *
+     * @param processes a hash of the members' incarnations; a receiver that knows others rejects the claim
+     * @param synced true if the response must describe what is on disk
+     */
+    record SubtotalClaim(long request, ReplicaId replica, long fingerprint, byte[] key, long processes, boolean synced)
             implements OrderMessage, PeerRequest {
         @Override
         public Urgency urgency() {
@@ -76,7 +81,7 @@ public sealed interface OrderMessage extends ReplicaMessage {
     /**
      * The response to a {@link SubtotalClaim}.
      *
-     * @param subtotals the dots of subtotals that the sender has, and that it will not take over without a new claim
+     * @param subtotals the dots of subtotals that the sender has, and that it will not continue
      */
     record SubtotalGrant(long request, ReplicaId replica, DotSet subtotals) implements OrderMessage, PeerResponse {
         @Override

@@ -1,6 +1,7 @@
 package io.whorl.core.replica;
 
 import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.CounterRestart;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
@@ -28,8 +29,7 @@ public record CounterAdd(DotSet replaced, byte[] value, long timestamp, long exp
      * subtotals into one, and removes all subtotals that have expired.
      *
      * @param current the coordinator's filled record, joined with those of the quorum
-     * @param ownSubtotals the stored subtotals that the coordinator owns or was granted, including
-     *     those that the quorum has deleted
+     * @param ownSubtotals the coordinator's stored subtotals, including those that the quorum has deleted
      * @param origin the coordinator's origin
      * @param timestamp the lowest timestamp that the write may have
      * @param now the time at which the read began, in wall milliseconds
@@ -93,6 +93,12 @@ public record CounterAdd(DotSet replaced, byte[] value, long timestamp, long exp
         }
         Sibling newest = counted.get(0);
         return new CounterAdd(replaced, subtotal.toBytes(), newest.timestamp() + 1, newest.expiry());
+    }
+
+    /** Returns true if the new subtotal is a {@link CounterRestart}. */
+    boolean isRestart() {
+        long origin = new ByteReader(value).i64();
+        return origin != CounterRestart.untagged(origin);
     }
 
     private static long timestampAbove(Record record, long timestamp) {

@@ -23,8 +23,8 @@ import java.util.List;
  * <p>The replica continues the subtotal that is stored under its {@linkplain io.whorl.core.store.ReplicaStore#origin
  * origin}. It stores every subtotal before sending it, so nothing is counted twice after a crash. If the replica may
  * have lost a sum, after a power loss or because data was unreadable, its origin is removed too: the old subtotal
- * remains as the other replicas have it, and a new one starts at 0. A later add takes over the abandoned subtotal,
- * once all replicas have granted it.
+ * remains as the other replicas have it, and a new one starts at 0. Abandoned subtotals are later folded into a
+ * {@linkplain Subtotal#CARRY carry}.
  *
  * <p>Only an add that was confirmed by a quorum read continues the earlier subtotal, because a delete may have removed
  * that subtotal on other replicas. Any other add starts a new subtotal, and the next confirmed add merges them again.
@@ -52,26 +52,51 @@ final class CounterWriter {
         Record filled = stored.fill(store.seen());
         WriteBatch batch = new WriteBatch();
         long origin = CounterRestart.untagged(store.origin(dots.origin(), batch));
-        CounterAdd counterAdd = planAdd(filled, ownSubtotals(stored, origin), granted, origin, write, timestamp, read);
+        CounterAdd counterAdd = planAdd(filled, ownSubtotals(stored, origin), origin, write, timestamp, read);
         DotSet replaced = counterAdd.replaced();
         if (bugs.has(PlantedBug.ADD_REPLACES_ALL)) {
             replaced = filled.history();
         }
 
-        Dot dot = dots.next();
-        Record next = filled.put(replaced, dot, counterAdd.value(), counterAdd.timestamp(), counterAdd.expiry());
-        DotSet newSeen = store.seen().add(dot);
+        List<Subtotal> fold = carryOf(filled, granted, replaced, counterAdd);
+        DotSet issued = dots.next(fold.size() + 1);
+        Record next = filled;
+        for (int i = 0; i < fold.size(); i++) {
+            next = next.put(
+                    DotSet.empty(),
+                    dots.nextAfter(i),
+                    fold.get(i).toBytes(),
+                    counterAdd.timestamp(),
+                    counterAdd.expiry());
+            store.log().add(dots.nextAfter(i), key, batch);
+        }
+        Dot dot = dots.nextAfter(fold.size());
+        next = next.put(replaced, dot, counterAdd.value(), counterAdd.timestamp(), counterAdd.expiry());
+        DotSet newSeen = store.seen().join(issued);
         store.log().add(dot, key, batch);
         Record stripped = store.store(key, stored, next, newSeen, batch);
         store.commit(batch, newSeen, List.of(new ByteKey(key)));
-        dots.markIssued();
-        return new LocalWriteResult(dot, new RecordExcerpt(stripped, newSeen.bases()), replaced.add(dot));
+        dots.markIssued(fold.size() + 1);
+        return new LocalWriteResult(
+                dot, new RecordExcerpt(stripped, newSeen.bases()), replaced.join(issued), fold.size());
+    }
+
+    /** Returns the offset and the carry of the granted subtotals, in that order, or nothing if the counter starts again. */
+    private static List<Subtotal> carryOf(Record counter, DotSet granted, DotSet replaced, CounterAdd add) {
+        if (granted.isEmpty()
+                || add.isRestart()
+                || !counter.siblingDots().minus(replaced).containsAll(granted)) {
+            return List.of();
+        }
+        long sum = Subtotal.total(counter.siblings().stream()
+                .filter(sibling -> granted.contains(sibling.dot()))
+                .toList());
+        return List.of(new Subtotal(Subtotal.OFFSET, -sum), new Subtotal(Subtotal.CARRY, sum));
     }
 
     private CounterAdd planAdd(
             Record filled,
             List<Sibling> ownSubtotals,
-            DotSet granted,
             long origin,
             AddMutation write,
             long timestamp,
@@ -82,12 +107,8 @@ final class CounterWriter {
             confirmed = true;
         }
         if (confirmed) {
-            List<Sibling> merged = granted.isEmpty()
-                    ? ownSubtotals
-                    : filled.siblings().stream()
-                            .filter(sibling -> ownSubtotals.contains(sibling) || granted.contains(sibling.dot()))
-                            .toList();
-            return CounterAdd.confirmed(current, merged, origin, write, timestamp, read.readAt());
+
+            return CounterAdd.confirmed(current, ownSubtotals, origin, write, timestamp, read.readAt());
         }
         Sibling continued = ownSubtotals.size() < MAX_SUBTOTALS ? null : ownSubtotals.get(0);
         return CounterAdd.unconfirmed(current, continued, origin, write, timestamp, read.readAt());
@@ -97,7 +118,7 @@ final class CounterWriter {
     List<Sibling> foreignSubtotals(byte[] key) {
         Record stored = store.records().get(key);
         long origin = store.storedOrigin();
-        List<Sibling> foreign = new ArrayList<>(stored.siblings());
+        List<Sibling> foreign = new ArrayList<>(stored.newestFirst());
         foreign.removeAll(ownSubtotals(stored, CounterRestart.untagged(origin == 0 ? dots.origin() : origin)));
         foreign.removeIf(sibling -> sibling.dot().actor().role() == ActorRole.FALLBACK
                 && !store.seen().covers(sibling.dot().actor()));
@@ -116,7 +137,8 @@ final class CounterWriter {
         Actor actor = dots.next().actor();
         List<Sibling> ownSubtotals = new ArrayList<>(1);
         for (Sibling sibling : stored.newestFirst()) {
-            if (Subtotal.of(sibling).origin() == origin || sibling.dot().actor().equals(actor)) {
+            if (Subtotal.of(sibling).origin() == origin
+                    || (sibling.dot().actor().equals(actor) && !Subtotal.isOfFold(sibling))) {
                 ownSubtotals.add(sibling);
             }
         }

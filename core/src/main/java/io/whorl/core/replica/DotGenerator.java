@@ -25,9 +25,6 @@ final class DotGenerator {
     private Actor actor;
     private long counter;
 
-    /** When {@link #nanosInGeneration} was first called in this generation; null before. */
-    private Long noticedAt;
-
     DotGenerator(ReplicaId replica, Actor actor) {
         this.replica = replica;
         this.actor = actor;
@@ -87,18 +84,13 @@ final class DotGenerator {
         earlierGenerations.put(actor, counter);
         actor = new Actor(actor.incarnation(), actor.generation() + 1, actor.role());
         counter = 0;
-        noticedAt = null;
     }
 
-    /** Returns a lower bound of the time since {@link #nextGeneration}, or {@link Long#MAX_VALUE} if it was never called. */
-    long nanosInGeneration(long now) {
-        if (earlierGenerations == null) {
-            return Long.MAX_VALUE;
-        }
-        if (noticedAt == null) {
-            noticedAt = now;
-        }
-        return now - noticedAt;
+    /** Returns true if the seen-set has all dots of the earlier generations. */
+    boolean areEarlierDotsIn(DotSet seen) {
+        return earlierGenerations == null
+                || earlierGenerations.entrySet().stream()
+                        .allMatch(issued -> seen.base(issued.getKey()) >= issued.getValue());
     }
 
     /**

@@ -376,7 +376,7 @@ public final class Replica implements SyncScheduler.Participant {
      * Coordinates an add to a counter.
      *
      * @param read the result of the preceding quorum read
-     * @param granted the abandoned subtotals that the add may take over
+     * @param granted the abandoned subtotals for which the add writes a carry
      */
     public LocalWriteResult add(byte[] key, AddMutation write, long timestamp, QuorumRecord read, DotSet granted) {
         return steps.stageRequest(() -> counterWriter.add(key, write, timestamp, read, granted));
@@ -387,9 +387,9 @@ public final class Replica implements SyncScheduler.Participant {
         return steps.peek(() -> counterWriter.foreignSubtotals(key));
     }
 
-    /** Returns a lower bound of the time since the replica was last rebuilt, or {@link Long#MAX_VALUE} if it never was. */
-    public long nanosSinceRebuild(long now) {
-        return dots.nanosInGeneration(now);
+    /** Returns false if the replica has lost a write of this process to damage, and no peer has returned it. */
+    public boolean hasSeenOwnWrites() {
+        return dots.areEarlierDotsIn(store.seen());
     }
 
     /** Returns a key's filled record, including the changes of staged steps. */

@@ -118,12 +118,6 @@ public final class Outbox implements PeerNetwork {
     }
 
     @Override
-    public boolean haveAllReportedNoHints(long withinNanos) {
-        return liveness.hintReports()
-                .haveAllReportedNone(withinNanos, context.ports().cluster().nanoTime());
-    }
-
-    @Override
     public boolean isSuspected(NodeId peer) {
         return liveness.isSuspect(peer);
     }

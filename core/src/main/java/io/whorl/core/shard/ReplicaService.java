@@ -75,18 +75,16 @@ public final class ReplicaService {
         } else if (request instanceof ReplicaMessage.ForwardRequest forward) {
             forwards.serve(delivery, forward);
         } else if (request instanceof RepairMessage.Push push) {
-            access.withReplica(
-                    delivery, push, ReplicaHealth.SALVAGED, replica -> antiEntropy.serve(delivery, replica, push));
+            if (shard.subtotalGrants().acceptsRecords(delivery.from(), push.replica())) {
+                access.withReplica(
+                        delivery, push, ReplicaHealth.SALVAGED, replica -> antiEntropy.serve(delivery, replica, push));
+            }
         } else if (access.isStale(delivery, request)) {
             access.rejectStale(delivery, request);
         } else if (request instanceof Claim claim) {
             shard.roles().serve(delivery, claim);
         } else if (request instanceof SubtotalClaim claim) {
-            access.withReplica(
-                    delivery,
-                    claim,
-                    ReplicaHealth.HEALTHY,
-                    replica -> shard.subtotalClaims().serve(delivery, claim, replica));
+            shard.subtotalGrants().serve(claim, response -> shard.respond(delivery, response));
         } else if (request instanceof ReplicaMessage.Pull pull) {
             access.withReplica(
                     delivery, pull, ReplicaHealth.SALVAGED, replica -> antiEntropy.serve(delivery, replica, pull));
@@ -211,9 +209,14 @@ public final class ReplicaService {
             shard.commits().execute(new ReplicatedBatch(delivery, replica, batch));
         } else if (message instanceof CrossZoneReplicate crossZone) {
             shard.commits().execute(new ReplicatedRecord(delivery, replica, crossZone.replicate()));
-        } else {
-            shard.commits().execute(new ReplicatedRecord(delivery, replica, (ReplicaMessage.Replicate) message));
+        } else if (message instanceof ReplicaMessage.Replicate write && mayStore(replica, write)) {
+            shard.commits().execute(new ReplicatedRecord(delivery, replica, write));
         }
+    }
+
+    /** A read repair has the request number 0, and its sender expects no response. */
+    private boolean mayStore(Replica replica, ReplicaMessage.Replicate write) {
+        return write.request() != 0 || shard.subtotalGrants().mayStoreRead(replica, write.key(), write.record());
     }
 
     /** A write from another coordinator, as a step of the group commit that stores and then acknowledges it. */

@@ -59,10 +59,8 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.transfer.SlotMover;
 import io.whorl.core.transfer.StoppedReads;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -119,9 +117,6 @@ public final class Shard {
     private final ParkedMessages parked;
     private final EpochExchange epochExchange;
     private final Consumer<StorageFailure> quarantineHandler = failure -> onQuarantine();
-
-    /** The incarnation of each peer with which this lane communicates. */
-    private final Map<NodeId, Long> peerIncarnations = new TreeMap<>();
 
     /** The peers whose lost connection has been reported to the requests, and that have not connected since. */
     private final Set<NodeId> disconnectedPeers = new TreeSet<>();
@@ -294,7 +289,7 @@ public final class Shard {
      * response is not. Messages about repair and moves are never parked, because their senders repeat them.
      */
     private void handle(Delivery delivery) {
-        Long incarnation = peerIncarnations.get(delivery.from());
+        Long incarnation = context.peerIncarnations().get(delivery.from());
         if (requests.isStopped() || (incarnation != null && incarnation != delivery.incarnation())) {
             return;
         }
@@ -372,7 +367,9 @@ public final class Shard {
         } else if (message instanceof HintMessage.HandoffResponse response) {
             handover.onAcknowledged(response);
         } else if (message instanceof HintMessage hint) {
-            hintService.serve(delivery, hint);
+            if (context.subtotalGrants().acceptsRecords(delivery.from(), hint.replica())) {
+                hintService.serve(delivery, hint);
+            }
         } else if (message instanceof PeerRequest request) {
             service.serve(delivery, request);
         } else if (message instanceof ReplicaMessage response) {
@@ -444,7 +441,7 @@ public final class Shard {
 
     public void onConnected(NodeId peer, long incarnation) {
         repairScheduler.onActivity();
-        Long before = peerIncarnations.put(peer, incarnation);
+        Long before = context.peerIncarnations().put(peer, incarnation);
         // A loss is reported only once. Tasks that were queued before this one may already have sent requests to the
         // next incarnation, and those must not fail.
         boolean lossReported = disconnectedPeers.remove(peer);
@@ -472,7 +469,7 @@ public final class Shard {
     }
 
     public void onDisconnected(NodeId peer, long incarnation) {
-        Long known = peerIncarnations.get(peer);
+        Long known = context.peerIncarnations().get(peer);
         if (known != null && known == incarnation) {
             disconnectedPeers.add(peer);
             repairScheduler.onActivity();
@@ -484,7 +481,7 @@ public final class Shard {
 
     /** Drops what is known about a node that is neither a member nor connected. */
     public void forget(NodeId peer) {
-        Long incarnation = peerIncarnations.remove(peer);
+        Long incarnation = context.peerIncarnations().remove(peer);
         if (incarnation != null) {
             forgetSender(incarnation);
         }

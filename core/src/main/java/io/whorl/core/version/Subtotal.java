@@ -7,12 +7,19 @@ import java.util.List;
  * counter's record. The counter's value is the sum of all its subtotals.
  *
  * @param origin identifies the replica that accumulates this subtotal; a replica switches to a new origin if it may
- *     have lost a sum. The origin may also be {@link #FALLBACK} or a {@link CounterRestart}.
+ *     have lost a sum. The origin may also be {@link #FALLBACK}, {@link #CARRY}, {@link #OFFSET} or a
+ *     {@link CounterRestart}.
  * @param sum the amount, which overflows like a {@code long}
  */
 public record Subtotal(long origin, long sum) {
     /** The origin of amounts that were added while no replica node was reachable. */
     public static final long FALLBACK = 0;
+
+    /** The origin of the sum into which abandoned subtotals are folded. No replica continues it. */
+    public static final long CARRY = 0x464F_4C44_0000_0001L;
+
+    /** The origin of the negative of a carry, which is removed together with the abandoned subtotals. */
+    public static final long OFFSET = 0x464F_4C44_0000_0002L;
 
     private static final int BYTES = 2 * Long.BYTES;
 
@@ -28,6 +35,12 @@ public record Subtotal(long origin, long sum) {
         }
         ByteReader in = new ByteReader(value);
         return new Subtotal(in.i64(), in.i64());
+    }
+
+    /** Returns true for a carry and for an offset. */
+    public static boolean isOfFold(Sibling sibling) {
+        long origin = of(sibling).origin;
+        return origin == CARRY || origin == OFFSET;
     }
 
     /** Returns the value of a counter with these siblings. */

@@ -72,7 +72,9 @@ final class OrderMessageCodec {
                 .setRequest(m.request())
                 .setReplica(FieldCodec.replica(m.replica()))
                 .setFingerprint(m.fingerprint())
-                .setKey(FieldCodec.bytes(m.key()));
+                .setKey(FieldCodec.bytes(m.key()))
+                .setProcesses(m.processes())
+                .setSynced(m.synced());
     }
 
     private static Wire.SubtotalGrant.Builder encode(SubtotalGrant m) {
@@ -87,7 +89,9 @@ final class OrderMessageCodec {
                 m.getRequest(),
                 FieldCodec.replica(m.hasReplica(), m.getReplica()),
                 m.getFingerprint(),
-                m.getKey().toByteArray());
+                m.getKey().toByteArray(),
+                m.getProcesses(),
+                m.getSynced());
     }
 
     private static SubtotalGrant decode(Wire.SubtotalGrant m) {

@@ -107,7 +107,7 @@ public final class MessageGenerator {
             this::forward,
             () -> forwardDone(replica()),
             () -> new CrossZoneMessage.CrossZoneForward(forward(), flag() ? null : zoneRead(), flag()),
-            () -> new OrderMessage.SubtotalClaim(number(), replica(), number(), bytes()),
+            () -> new OrderMessage.SubtotalClaim(number(), replica(), number(), bytes(), number(), number() % 2 == 0),
             () -> new OrderMessage.SubtotalGrant(number(), replica(), dots()),
             () -> new OrderMessage.Claim(number(), replica(), number(), number(), flag()),
             () -> new OrderMessage.ClaimResponse(number(), replica(), flag(), flag(), dots()),

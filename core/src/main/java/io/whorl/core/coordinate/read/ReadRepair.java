@@ -70,7 +70,8 @@ record ReadRepair(ShardContext shard, RequestParameters params) {
     }
 
     private void merge(Replica replica, Record merged) {
-        if (replica.receive(List.of(new IncomingRecord(params.key(), merged, DotSet.empty())))) {
+        if (shard.subtotalGrants().mayStoreRead(replica, params.key(), merged)
+                && replica.receive(List.of(new IncomingRecord(params.key(), merged, DotSet.empty())))) {
             shard.meters().add(Counter.READ_REPAIRS);
         }
     }

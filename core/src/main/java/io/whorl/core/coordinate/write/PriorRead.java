@@ -233,8 +233,9 @@ public final class PriorRead implements Callback<Record> {
     /** The callback stores the write at once, so an add waits here for its claim, and for the end of a concurrent delete. */
     private void proceed(QuorumRecord read) {
         Record found = read.isConfirmed() ? read.record() : Record.empty();
-        BooleanSupplier isClaiming =
-                write.adds() && read.isConfirmed() ? shard.subtotalClaims().claimIfNeeded(params, found) : () -> false;
+        BooleanSupplier isClaiming = write.adds() && read.isConfirmed()
+                ? shard.subtotalClaims().claimIfNeeded(params, found, new FoldedSubtotalRemover(shard, params))
+                : () -> false;
         BooleanSupplier mustWait = () -> isClaiming.getAsBoolean()
                 || (write.adds() && shard.updateFences().blocksAdd(params, write, found));
         RetirementState retirements = shard.state().retirement();

@@ -178,7 +178,9 @@ public final class ReplicaPut extends WriteStep {
 
     /** Determines the total of an ordered add, and returns the add with its final expiry. */
     private AddMutation order(AddMutation add) {
-        boolean mayStoreRead = read.isStorable() && mayStore(read.record());
+        boolean mayStoreRead = read.isStorable()
+                && mayStore(read.record())
+                && shard.subtotalGrants().mayStoreRead(replica, params.key(), read.record());
         OrderedAdd ordered = OrderedAdd.plan(replica, params.key(), add, read, mayStoreRead, shard.bugs());
         total = ordered.total();
         return ordered.write();

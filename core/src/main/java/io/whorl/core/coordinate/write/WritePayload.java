@@ -49,8 +49,7 @@ sealed interface WritePayload {
         static RecordPayload of(LocalWriteResult stored, boolean replacesAll, AcknowledgementContent report) {
             boolean isOnlySibling =
                     stored.dot().equals(stored.excerpt().record().onlyDot());
-            return new RecordPayload(
-                    stored.excerpt(), isOnlySibling ? null : DotSet.of(stored.dot()), replacesAll, report);
+            return new RecordPayload(stored.excerpt(), isOnlySibling ? null : stored.dots(), replacesAll, report);
         }
 
         @Override

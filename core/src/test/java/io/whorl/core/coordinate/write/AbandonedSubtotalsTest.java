@@ -9,7 +9,7 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.OrderMessage.SubtotalClaim;
-import io.whorl.core.message.OrderMessage.SubtotalGrant;
+import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
@@ -25,7 +25,7 @@ import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests that exactly one add takes over a subtotal that no replica continues. */
+/** Tests that folding the subtotals that no replica continues undoes no add and no delete. */
 class AbandonedSubtotalsTest {
     private static final int SETTLE_MILLIS = 50_000;
 
@@ -35,21 +35,25 @@ class AbandonedSubtotalsTest {
     private BucketDefinition visits;
     private long expected;
 
-    /** Starts a cluster whose counter has one subtotal of each replica, and an abandoned one. */
+    /** Starts a cluster whose counter has one subtotal of each replica, and two abandoned ones. */
     private void start(int count) {
         nodes = world.cluster(count);
         visits =
                 nodes.get(0).bucket("visits", BucketOptions.builder().counters().build());
         world.run(3_000);
         replicas = TestPreferenceList.replicaNodes(nodes, visits, "k");
+        add(replicas.get(0), 1_000);
+        losePower(replicas.get(0));
         abandonSubtotal(replicas.get(0));
     }
 
     private void abandonSubtotal(WorldNode node) {
+        world.loses = message -> message.is(SubtotalClaim.class);
         add(node, 1_000);
         losePower(node);
         replicas.forEach(replica -> add(replica, 1));
         world.run(SETTLE_MILLIS);
+        world.loses = message -> false;
     }
 
     private void losePower(WorldNode node) {
@@ -86,30 +90,96 @@ class AbandonedSubtotalsTest {
     }
 
     @Test
-    void one_add_takes_over_an_abandoned_subtotal_and_later_adds_claim_nothing() {
+    void one_add_folds_the_abandoned_subtotals_and_later_adds_claim_nothing() {
         start(3);
-        assertExactWith(4);
+        assertExactWith(5);
 
         add(replicas.get(1), 1);
 
-        assertExactWith(3);
+        assertExactWith(4);
+        world.sent.clear();
+        world.run(6_000);
         replicas.forEach(replica -> add(replica, 1));
-        assertExactWith(3);
-        assertThat(world.count(SubtotalClaim.class)).isEqualTo(2);
+        assertExactWith(4);
+        assertThat(world.count(SubtotalClaim.class)).isZero();
     }
 
     @Test
-    void a_node_that_grants_does_not_use_its_own_claim() {
+    void an_add_that_is_cut_off_after_its_claim_revives_no_abandoned_subtotal() {
         start(3);
-        world.delays = message -> message.is(SubtotalGrant.class) ? 50 * TestWorld.MILLISECOND : 0;
-        add(replicas.get(1), 1);
-        add(replicas.get(2), 1);
-        assertExactWith(4);
-
-        replicas.forEach(replica -> beginAdd(replica, 1));
+        WorldNode cutOff = replicas.get(1);
+        world.loses = message -> message.from() == cutOff && message.is(ReplicaMessage.Replicate.class);
+        world.sent.clear();
+        beginAdd(cutOff, 1);
+        world.until(() -> world.count(ReplicaMessage.Replicate.class) > 0);
+        world.isolate(cutOff);
         world.run(1_000);
 
-        assertExactWith(3);
+        assertThat(replicas.get(2).delete(visits, "k").failure).isNull();
+        world.loses = message -> false;
+        world.heal();
+        world.run(SETTLE_MILLIS);
+        add(cutOff, 0);
+
+        assertThat(Subtotal.total(subtotals()))
+                .as("the concurrent add, with its node's own subtotal")
+                .isEqualTo(2);
+    }
+
+    /** Lets a node send an add and lose it. Only the held messages have the add afterwards. */
+    private void loseAdd(WorldNode node, Runnable meanwhile) {
+        add(node, 1_000);
+        world.run(3_000);
+        node.storage.holdsSyncs = true;
+        world.holds = message -> message.is(ReplicaMessage.Replicate.class) || message.is(HintMessage.class);
+        world.loses = message -> message.is(ReplicaMessage.Pull.class) || message.is(RepairMessage.class);
+        node.write(visits, "k", Mutation.addition(0, 0), 0);
+        world.run(2_000);
+        meanwhile.run();
+        world.holds = message -> false;
+        world.loses = message -> false;
+        losePower(node);
+        replicas.forEach(replica -> add(replica, 1));
+        world.run(SETTLE_MILLIS);
+    }
+
+    @Test
+    void a_lost_add_that_arrives_after_the_fold_does_not_count_its_subtotal_again() {
+        start(5);
+        WorldNode reader = nodes.stream()
+                .filter(node -> !replicas.contains(node))
+                .findFirst()
+                .orElseThrow();
+        loseAdd(replicas.get(1), () -> {
+            await(reader.read(visits, "k", 3));
+            world.run(100);
+        });
+        assertThat(world.held)
+                .as("the add, and a read repair")
+                .extracting(SentMessage::from)
+                .contains(replicas.get(1), reader);
+        add(replicas.get(2), 1);
+
+        world.release();
+        world.run(SETTLE_MILLIS);
+
+        assertExactWith(4);
+    }
+
+    @Test
+    void nothing_is_removed_until_a_member_without_a_replica_has_responded() {
+        start(5);
+        world.loses = message -> message.is(SubtotalClaim.class) && !replicas.contains(message.to());
+        for (WorldNode replica : replicas) {
+            add(replica, 1);
+            world.run(6_000);
+            assertExactWith(7);
+        }
+
+        world.loses = message -> false;
+        add(replicas.get(1), 1);
+
+        assertExactWith(4);
     }
 
     @Test
@@ -124,13 +194,13 @@ class AbandonedSubtotalsTest {
             world.jitter = 0;
             world.run(6_000);
             replicas.forEach(replica -> add(replica, 1));
-            assertExactWith(3);
+            assertExactWith(4);
             abandonSubtotal(replicas.get(round % 3));
         }
     }
 
     @Test
-    void a_subtotal_stays_while_the_add_that_took_it_over_is_only_in_a_hint() {
+    void a_subtotal_stays_while_an_add_that_continues_it_is_only_in_a_hint() {
         start(5);
         WorldNode coordinator = replicas.get(1);
         coordinator.storage.holdsSyncs = true;
@@ -146,8 +216,9 @@ class AbandonedSubtotalsTest {
         add(replicas.get(2), 1);
         world.loses = message -> false;
         world.run(3 * SETTLE_MILLIS);
+        add(coordinator, 1);
 
-        assertExactWith(3);
+        assertExactWith(4);
     }
 
     /** An abandoned subtotal is larger than all adds with an unknown outcome, which therefore hide no miscount. */
@@ -188,7 +259,7 @@ class AbandonedSubtotalsTest {
         }
         assertThat(roundsWithClaims).isGreaterThan(rounds / 2);
         replicas.forEach(replica -> add(replica, 1));
-        assertExactWith(3);
+        assertExactWith(4);
     }
 
     private <T> T anyOf(List<T> choices) {
@@ -208,15 +279,18 @@ class AbandonedSubtotalsTest {
     }
 
     @Test
-    void a_concurrent_delete_removes_what_an_add_has_taken_over() {
+    void a_concurrent_delete_removes_the_carry_in_every_phase_of_a_fold() {
         start(3);
-        for (int millis = 0; millis < 8; millis++) {
+        for (int millis = 0; millis < 36; millis += millis == 7 ? 17 : 1) {
             RecordingCallback<WriteResult> add = beginAdd(replicas.get(1), 1);
             world.run(millis);
             assertThat(replicas.get(2).delete(visits, "k").failure).isNull();
             await(add);
 
+            world.run(100);
             assertThat(Subtotal.total(subtotals())).isBetween(0L, 1L);
+            add(replicas.get(0), 1_000);
+            losePower(replicas.get(0));
             abandonSubtotal(replicas.get(0));
         }
     }
@@ -228,7 +302,7 @@ class AbandonedSubtotalsTest {
 
         replicas.forEach(replica -> add(replica, 1));
 
-        assertExactWith(4);
+        assertExactWith(5);
         assertThat(world.count(SubtotalClaim.class)).isZero();
     }
 }

@@ -60,6 +60,7 @@ public final class History implements HostObserver {
     private final HintHistory hints = new HintHistory(this);
     private final LossTracker losses = new LossTracker(this);
     private final ExpirationCheck expirationCheck = new ExpirationCheck(this);
+    private final FoldHistory folds = new FoldHistory(this);
     private long sweepCount;
     private RetiredIncarnations retired = RetiredIncarnations.none();
     private final DepartureCheck departures = new DepartureCheck(this);
@@ -375,6 +376,9 @@ public final class History implements HostObserver {
             probes().hit(Probe.EVICTED);
             return;
         }
+        if (folds.onWriteCreated(host, replica, dot, key, batch)) {
+            return;
+        }
         ClientRequest request = causeForKey(key);
         boolean requested = request != null
                 && Arrays.equals(request.key, key)
@@ -456,7 +460,7 @@ public final class History implements HostObserver {
     }
 
     /** Returns the record that the host stores for the key after the batch is applied. */
-    private static Record recordAfter(SimulatedHost host, ReplicaHistory replica, byte[] key, WriteBatch batch) {
+    static Record recordAfter(SimulatedHost host, ReplicaHistory replica, byte[] key, WriteBatch batch) {
         byte[] stored = StoredLayout.recordKey(replica.id, key);
         Record[] after = {StoredLayout.record(host.disk().originalRecord(stored))};
         for (BatchOperation change : batch.changes()) {
@@ -473,24 +477,30 @@ public final class History implements HostObserver {
 
     /** Records the delete with which a replica evicts a record, or sweeps one that has expired as a whole. */
     private void onSweep(SimulatedHost host, ReplicaHistory replica, Dot dot, byte[] key, DotSet held) {
+        onOwnWrite(host, replica, dot, key, null, replica.key(key).eventsIn(held));
+        sweepCount++;
+    }
+
+    /** Records a write that no client has asked for. Its value is null if it is a delete. */
+    WriteEvent onOwnWrite(SimulatedHost host, ReplicaHistory replica, Dot dot, byte[] key, byte[] value, BitSet seen) {
         KeyHistory history = replica.key(key);
-        ClientRequest sweep = new ClientRequest(
+        ClientRequest request = new ClientRequest(
                 0,
-                ClientRequestType.DELETE,
+                value == null ? ClientRequestType.DELETE : ClientRequestType.PUT,
                 host,
                 history.events.get(0).request.bucket,
                 key,
-                null,
+                value,
                 null,
                 CoordinatorOptions.of(0, 0),
                 kernel.now());
-        WriteEvent event = new WriteEvent(history.events.size(), dot, sweep, history.eventsIn(held), hosts().size());
+        WriteEvent event = new WriteEvent(history.events.size(), dot, request, seen, hosts().size());
         event.markHeld(host.index(), host.disk().applied() + 1);
         replica.add(event, history);
-        sweep.events.add(event);
-        sweep.replica = replica;
-        sweep.outcome = Outcome.UNKNOWN;
-        sweepCount++;
+        request.events.add(event);
+        request.replica = replica;
+        request.outcome = Outcome.UNKNOWN;
+        return event;
     }
 
     /**
@@ -538,7 +548,7 @@ public final class History implements HostObserver {
     }
 
     /** Checks that the batch that creates a put's dot also stores its value, in a record or in a hint. */
-    private void requireValue(SimulatedHost host, WriteEvent event, WriteBatch batch) {
+    void requireValue(SimulatedHost host, WriteEvent event, WriteBatch batch) {
         if (event.isDelete()) {
             return;
         }

@@ -60,6 +60,9 @@ public final class WriteEvent {
     /** True for the second step of a batch that removes values instead of writing the batch again. */
     boolean isRemovalOfBatch;
 
+    /** True for the delete of subtotals whose sum continues to count in a carry. */
+    public boolean isFold;
+
     WriteEvent(int number, Dot dot, ClientRequest request, BitSet seen, int hosts) {
         this.number = number;
         this.dot = dot;

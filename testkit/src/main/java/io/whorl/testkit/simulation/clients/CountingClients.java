@@ -229,6 +229,7 @@ public final class CountingClients {
      */
     private static BitSet includedAdditions(KeyHistory key, Record record) {
         BitSet included = key.eventsIn(record.siblingDots());
+        included.or(key.withPredecessors(event -> event.isFold));
         for (int number = included.length() - 1; number >= 0; number = included.previousSetBit(number - 1)) {
             included.or(key.events.get(number).seen);
         }
