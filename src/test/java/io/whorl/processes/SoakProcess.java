@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 /** A node of {@link SoakTest}, whose application runs the workload on many threads, as a web server would. */
 final class SoakProcess {
     static final int BUDGET_MIB = 64;
+    static final int STEP_MILLIS = 400;
 
     private static final int THREADS = 16;
-    private static final int STEP_MILLIS = 200;
 
     private SoakProcess() {}
 

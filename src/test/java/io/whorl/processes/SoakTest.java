@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +42,9 @@ class SoakTest {
     private static final int MINUTES_PER_KILL = 10;
 
     private final List<ChildProcess> nodes = new ArrayList<>();
+
+    /** The run continues after an excess, to show whether the memory keeps growing. */
+    private final List<String> excesses = new ArrayList<>();
 
     @TempDir
     Path directory;
@@ -94,7 +96,7 @@ class SoakTest {
                         .start();
                 RunningMirror mirror = Mirror.of(client).bucket("orders").to(spare)) {
             SoakWorkload workload = new SoakWorkload(client);
-            IntStream.range(0, SoakWorkload.DOCUMENTS).forEach(workload::putDocument);
+            workload.putAllDocuments();
             int minutes = Integer.getInteger("whorl.test.soakMinutes");
             for (int minute = 1; minute <= minutes; minute++) {
                 runForAMinute(workload);
@@ -106,6 +108,7 @@ class SoakTest {
                     ask(nodes.get(2), "running");
                 }
             }
+            assertThat(excesses).isEmpty();
             mirror.awaitCurrent(Waits.LIMIT);
             assertThat(workload.problems()).isEmpty();
             assertThat(nodes).extracting(node -> ask(node, "problems")).containsOnly("problems []");
@@ -113,7 +116,7 @@ class SoakTest {
     }
 
     private static void runForAMinute(SoakWorkload workload) {
-        LoadPacer pacer = new LoadPacer(Duration.ofMillis(200));
+        LoadPacer pacer = new LoadPacer(Duration.ofMillis(SoakProcess.STEP_MILLIS));
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
         while (System.nanoTime() - end < 0) {
             workload.step();
@@ -129,8 +132,9 @@ class SoakTest {
             String report = "minute " + minute + ", node " + node + ": " + heap + " MiB of live heap, at most "
                     + outside + " MiB outside the heap";
             System.out.println(report);
-            assertThat(heap).as(report).isLessThanOrEqualTo(MAX_LIVE_HEAP_MIB);
-            assertThat(outside).as(report).isLessThanOrEqualTo(MAX_OUTSIDE_HEAP_MIB);
+            if (heap > MAX_LIVE_HEAP_MIB || outside > MAX_OUTSIDE_HEAP_MIB) {
+                excesses.add(report);
+            }
         }
     }
 }

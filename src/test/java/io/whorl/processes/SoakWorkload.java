@@ -25,10 +25,13 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Uses every feature of the API in turn, on a bounded amount of live data. Thread-safe. */
 final class SoakWorkload {
-    static final int DOCUMENTS = 1_200;
+    private static final int DOCUMENTS = 1_200;
+    private static final int DOCUMENTS_PER_CALL = 40;
 
     private static final Duration LIFETIME = Duration.ofMinutes(5);
 
@@ -66,8 +69,20 @@ final class SoakWorkload {
     }
 
     /** Writes one of the documents, which together exceed the caches. */
-    void putDocument(int key) {
-        documents.put(key, bytes(10_000 + random.nextInt(80_000)));
+    private void putDocument(int key) {
+        documents.put(key, newDocument());
+    }
+
+    private byte[] newDocument() {
+        return bytes(10_000 + random.nextInt(80_000));
+    }
+
+    void putAllDocuments() {
+        for (int first = 0; first < DOCUMENTS; first += DOCUMENTS_PER_CALL) {
+            documents.putAll(IntStream.range(first, first + DOCUMENTS_PER_CALL)
+                    .boxed()
+                    .collect(Collectors.toMap(key -> key, key -> newDocument())));
+        }
     }
 
     private void addValues() {
