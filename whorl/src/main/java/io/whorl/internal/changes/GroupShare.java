@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The partitions that a consumer has claimed, from the claim until its handler's last call has been accounted for. It has
@@ -101,6 +102,9 @@ final class GroupShare<K, V> {
 
     /** Starts on the redeliveries and the barrier that the group asks for. */
     void serve(GroupState group) {
+        Set<Long> listed = group.redeliveries().stream().map(Redelivery::id).collect(Collectors.toSet());
+        requestedRedeliveries.retainAll(listed);
+        handledRedeliveries.retainAll(listed);
         for (Redelivery entry : group.redeliveries()) {
             if (span.contains(bucket.partitionOf(entry.key())) && requestedRedeliveries.add(entry.id())) {
                 stream.redeliver(entry.key(), () -> {
