@@ -20,6 +20,9 @@ public final class AdmissionController {
     private static final long MIN_RETRY_NANOS = 1_000_000L;
     private static final long MAX_RETRY_NANOS = 10_000_000_000L;
 
+    /** By how many requests the renewals of locks may exceed the highest limit. */
+    private static final int MAX_EXTRA_RENEWALS = 1_024;
+
     private final AdmissionLimits limits;
     private final MemoryAccount memory;
     private final String place;
@@ -78,6 +81,16 @@ public final class AdmissionController {
             queue.onAdmitted();
         }
         return admitted;
+    }
+
+    /** Like {@link #tryAdmit}, for the renewal of a lock. It passes the queue, and must be small. */
+    public boolean tryAdmitRenewal(long size) {
+        bytes.addAndGet(size);
+        if (inFlight.incrementAndGet() - MAX_EXTRA_RENEWALS <= limits.maxRequests()) {
+            return true;
+        }
+        unreserve(size);
+        return false;
     }
 
     /** Like {@link #tryAdmit}, for the request at the head of the queue. */

@@ -269,7 +269,7 @@ public final class Inbox<Q extends InboxRequest<?>> {
         long now = lane.nanoTime();
         // The timeout starts here, so it includes the time spent in queues.
         request.setDeadline(now + request.timeoutNanos());
-        if (admission.tryAdmit(request.size)) {
+        if (admission.tryAdmit(request.size) || (request.renewsLock() && admission.tryAdmitRenewal(request.size))) {
             enqueue(request, stored, now);
             return;
         }

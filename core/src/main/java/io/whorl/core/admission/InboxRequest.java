@@ -30,6 +30,11 @@ public abstract class InboxRequest<R> extends DeadlineWatcher.ExpiringTask imple
     /** Returns the request's timeout, which starts when it arrives at the inbox. */
     protected abstract long timeoutNanos();
 
+    /** Returns true if the request renews a lock, and so passes the queue. */
+    protected boolean renewsLock() {
+        return false;
+    }
+
     /** Gives a request that has started on its lane an earlier deadline. */
     protected final void advanceDeadline(long nanos) {
         setDeadline(nanos);

@@ -12,12 +12,13 @@ import java.util.function.LongSupplier;
  *       may have raised, so it counts with at most half of the heap.
  *   <li><em>Views</em> displace near caches.
  *   <li><em>Near caches</em> get at most a quarter of the heap.
+ *   <li><em>Streams</em> get at most an eighth, for the changes that their listeners have not handled.
  *   <li><em>Requests</em>, with their results and callbacks, get at most a quarter too. A sixteenth is reserved for them.
  * </ul>
  *
  * <p>As the share of the requests fills up, reads of large values wait at 1/2, new updates are rejected at 5/8, large
  * results are discarded at 3/4, and large requests are rejected at 7/8. A callback can therefore still write what it has
- * read. Small requests for registers may exceed the share by 1/8, so that a lock can be renewed.
+ * read. Small requests for registers may exceed the share by 1/8, so that locks and groups keep working.
  * A check and the following charge are separate steps, so each thread can exceed a limit by one request.
  */
 public final class MemoryAccount {
@@ -37,6 +38,7 @@ public final class MemoryAccount {
     private final LongSupplier storeBytes;
     private final AtomicLong requestBytes = new AtomicLong();
     private final AtomicLong viewBytes = new AtomicLong();
+    private final AtomicLong streamBytes = new AtomicLong();
     private volatile LongSupplier cacheBytes = () -> 0;
     private volatile Runnable trimCaches = () -> {};
 
@@ -67,7 +69,7 @@ public final class MemoryAccount {
         return fits(bytes, bytes <= SMALL_BYTES ? 8 : 7);
     }
 
-    /** Like {@link #admitsRequest(long)}, for a request that may renew a lock if it is for a register. */
+    /** Like {@link #admitsRequest(long)}, for a request that may be for a register. */
     public boolean admitsRequest(long bytes, boolean isForRegister) {
         return isForRegister && bytes <= SMALL_BYTES ? fits(bytes, 9) : admitsRequest(bytes);
     }
@@ -111,7 +113,9 @@ public final class MemoryAccount {
 
     /** Returns the current share of the requests. */
     public long maxRequestBytes() {
-        return Math.min(heapBytes / 4, reservedBytes() + Math.max(0, bytesLeftForViews() - cacheBytes.getAsLong()));
+        return Math.min(
+                heapBytes / 4,
+                reservedBytes() + Math.max(0, bytesLeftForViews() - cacheBytes.getAsLong() - streamBytes()));
     }
 
     /** Returns the reason for rejecting a request or a result. */
@@ -119,6 +123,23 @@ public final class MemoryAccount {
         return "unfinished requests, and results that wait for their callbacks, take " + requestBytes() + " of the "
                 + maxRequestBytes() + " bytes of heap that are available to them. Keep fewer calls in flight, make"
                 + " their callbacks faster, or raise -Xmx";
+    }
+
+    // ---- streams
+
+    /** Returns true if the streams may hold this many more bytes. */
+    public boolean admitsStreamBytes(long bytes) {
+        return streamBytes() + bytes <= Math.min(heapBytes / 8, bytesLeftByRequests() - cacheBytes.getAsLong());
+    }
+
+    /** Counts a change of what a stream holds, whatever the limit. */
+    public void addStreamBytes(long deltaBytes) {
+        streamBytes.addAndGet(deltaBytes);
+    }
+
+    /** Returns what is charged for streams. */
+    public long streamBytes() {
+        return streamBytes.get();
     }
 
     // ---- views and near caches
@@ -138,8 +159,11 @@ public final class MemoryAccount {
 
     /** Returns the current share of the near caches. */
     public long maxCacheBytes() {
-        return Math.max(
-                0, Math.min(heapBytes / 4, bytesLeftForViews() - Math.max(0, requestBytes() - reservedBytes())));
+        return Math.max(0, Math.min(heapBytes / 4, bytesLeftByRequests() - streamBytes()));
+    }
+
+    private long bytesLeftByRequests() {
+        return bytesLeftForViews() - Math.max(0, requestBytes() - reservedBytes());
     }
 
     /**

@@ -16,6 +16,7 @@ import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.request.KeyRequest.CandidateRequest;
 import io.whorl.core.request.KeyRequest.RequestType;
+import io.whorl.core.request.LockRenewals;
 import io.whorl.core.request.PendingRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
@@ -167,6 +168,7 @@ final class RequestRouter {
         int partition = request.partition(bucket, state.ring());
         Shard shard = shards.owning(partition);
         if (!callback.isAwaited()
+                && !LockRenewals.includes(request)
                 && !memory.admitsRequest(request.bytes(), bucket.options().linearizable())) {
             shard.inbox.admission.queue().recordRejection();
             counted.onFailure(RequestFailures.noMemory(memory));

@@ -40,6 +40,11 @@ public final class PendingRequest<R> extends InboxRequest<R> {
     }
 
     @Override
+    protected boolean renewsLock() {
+        return LockRenewals.includes(request);
+    }
+
+    @Override
     protected long timeoutNanos() {
         return options.timeoutNanos();
     }

@@ -13,6 +13,7 @@ import io.whorl.core.changes.KeyChange;
 import io.whorl.core.changes.ListingCause;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
@@ -20,6 +21,7 @@ import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.meter.Counter;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.RetiredIncarnations;
@@ -60,7 +62,12 @@ public final class ChangeFeed implements AutoCloseable {
     /** Keeps sums of timeouts from overflowing. */
     private static final Duration MAX_TIMEOUT = Duration.ofDays(3_650);
 
+    private static final Failure NO_MEMORY = RequestFailures.overloaded(
+            MemoryAccount.RETRY_NANOS,
+            "the changes that wait for their subscribers have used up their share of the heap");
+
     private final FollowedBucket<?, ?> bucket;
+    private final FeedCharge charge;
     private final RequestDispatcher requests;
     private final Platform platform;
     private final FollowScope scope;
@@ -94,6 +101,7 @@ public final class ChangeFeed implements AutoCloseable {
         this.bucket = bucket;
         this.requests = bucket.requests();
         this.platform = requests.platform();
+        this.charge = new FeedCharge(requests.memory());
         this.waiters = platform.newConcurrentSet();
         this.nextDenialWarning = new AtomicLong(platform.nanoTime());
         this.scope = scope;
@@ -232,6 +240,12 @@ public final class ChangeFeed implements AutoCloseable {
             @Override
             public void onSuccess(FollowResult result) {
                 clock.recordSample(result.clusterMillis(), skippedAtSend);
+                long bytes = result.entries().isEmpty() ? 0 : result.bytes();
+                boolean isLarge = bytes > MemoryAccount.SMALL_BYTES;
+                if (isLarge && !charge.tryAddResult(bytes)) {
+                    callback.onFailure(NO_MEMORY);
+                    return;
+                }
                 if (query.mode() == FollowMode.LIST) {
                     listedPages.incrementAndGet();
                 }
@@ -241,6 +255,9 @@ public final class ChangeFeed implements AutoCloseable {
                     health.onSurveyed(partition);
                 }
                 callback.onSuccess(result);
+                if (isLarge) {
+                    thread.execute(() -> charge.removeResult(bytes)); // runs after the follower has handled the result
+                }
             }
 
             @Override
@@ -277,6 +294,10 @@ public final class ChangeFeed implements AutoCloseable {
     /** Returns what the queries have revealed about the replicas. */
     public FeedHealth health() {
         return health;
+    }
+
+    FeedCharge charge() {
+        return charge;
     }
 
     FeedClock clock() {
@@ -498,6 +519,7 @@ public final class ChangeFeed implements AutoCloseable {
             return false;
         }
         follower.stop();
+        charge.close();
         unregister();
         waiters.forEach(waiter -> waiter.complete(Optional.of(failure)));
         return true;

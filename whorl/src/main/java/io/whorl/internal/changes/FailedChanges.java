@@ -13,10 +13,11 @@ import java.util.Set;
 
 /** The changes that a {@link KeyEventStream} has to deliver again, at most one for each key. Used on the feed's thread. */
 final class FailedChanges {
-    private static final long MAX_BYTES = 4 << 20;
+
     private static final int BYTES_PER_CHANGE = 256;
 
     private final Map<ByteKey, FailedChange> changes = new LinkedHashMap<>();
+    private final FeedCharge charge;
     private final int firstPartition;
     private final int[] countsByPartition;
     private long bytes;
@@ -40,7 +41,8 @@ final class FailedChanges {
         }
     }
 
-    FailedChanges(FollowScope scope) {
+    FailedChanges(FollowScope scope, FeedCharge charge) {
+        this.charge = charge;
         this.firstPartition = scope.firstPartition();
         this.countsByPartition = new int[scope.partitions()];
     }
@@ -59,7 +61,7 @@ final class FailedChanges {
     }
 
     boolean isFull() {
-        return bytes > MAX_BYTES;
+        return charge.isExceededBy(bytes);
     }
 
     int size() {
@@ -85,6 +87,7 @@ final class FailedChanges {
         remove(failed.key());
         changes.put(new ByteKey(failed.key()), failed);
         bytes += bytesOf(failed.change());
+        charge.add(bytesOf(failed.change()));
         countsByPartition[failed.partition() - firstPartition]++;
     }
 
@@ -92,6 +95,7 @@ final class FailedChanges {
         FailedChange removed = changes.isEmpty() ? null : changes.remove(new ByteKey(key));
         if (removed != null) {
             bytes -= bytesOf(removed.change());
+            charge.add(-bytesOf(removed.change()));
             countsByPartition[removed.partition() - firstPartition]--;
         }
     }

@@ -33,7 +33,6 @@ import org.slf4j.LoggerFactory;
 final class FloorGuard implements ChangeListener {
     private static final Logger LOG = LoggerFactory.getLogger(FloorGuard.class);
 
-    private static final long MAX_HELD_BYTES = 4 << 20;
     private static final int BYTES_PER_BATCH = 256;
     private static final long BLOCKED_POLL_NANOS = 100_000_000L;
     private static final long NOT_HOLDING = Long.MIN_VALUE;
@@ -157,7 +156,7 @@ final class FloorGuard implements ChangeListener {
         }
         hold(() -> stream.onPosition(partition, position));
         release();
-        if (heldBytes > MAX_HELD_BYTES) {
+        if (stream.feed().charge().isExceededBy(heldBytes)) {
             flush();
         }
     }
@@ -218,6 +217,7 @@ final class FloorGuard implements ChangeListener {
                 new HeldBatch(needed, List.copyOf(arriving), BYTES_PER_BATCH + arrivingBytes, platform.nanoTime());
         held.add(batch);
         heldBytes += batch.bytes();
+        stream.feed().charge().add(batch.bytes());
         arriving.clear();
         arrivingBytes = 0;
     }
@@ -226,6 +226,7 @@ final class FloorGuard implements ChangeListener {
         while (!held.isEmpty() && held.element().mark() <= savedMark) {
             HeldBatch batch = held.remove();
             heldBytes -= batch.bytes();
+            stream.feed().charge().add(-batch.bytes());
             holdingSince = batch.arrivedAt();
             batch.events().forEach(Runnable::run);
         }

@@ -120,9 +120,9 @@ public final class KeyEventStream<K, V> implements ChangeListener, Subscription 
         this.calls = calls;
         this.checkpointDueAt = platform.nanoTime() + CHECKPOINT_NANOS;
         this.positions = new HandledPositions(scope);
-        this.failed = new FailedChanges(scope);
         this.guard = onSaveDue == null ? null : new FloorGuard(this, bucket, positions, onSaveDue);
         this.feed = new ChangeFeed(bucket, scope, guard == null ? this : guard);
+        this.failed = new FailedChanges(scope, feed.charge());
     }
 
     /** Returns the feed, which knows the lag and can wait until the subscriber is current. */

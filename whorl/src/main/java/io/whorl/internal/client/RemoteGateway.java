@@ -18,6 +18,7 @@ import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
+import io.whorl.core.request.LockRenewals;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
@@ -134,7 +135,7 @@ final class RemoteGateway implements Gateway {
                 .preferred(ring.primaries(partition, bucket.options().replicas()), options.isLocal());
         // The controller does not change with the members' health, or it would not notice a lasting overload.
         AdmissionController admission = connections.admissionOf(replicaNodes);
-        Callback<R> caller = callback.isAwaited()
+        Callback<R> caller = callback.isAwaited() || LockRenewals.includes(request)
                 ? callback
                 : heapLimit.tryReserve(request.bytes(), bucket.options().linearizable(), callback);
         if (caller == null) {
@@ -144,7 +145,9 @@ final class RemoteGateway implements Gateway {
             callback.onFailure(heapLimit.failure());
             return;
         }
-        if (admission == null || admission.tryAdmit(request.bytes())) {
+        if (admission == null
+                || admission.tryAdmit(request.bytes())
+                || (LockRenewals.includes(request) && admission.tryAdmitRenewal(request.bytes()))) {
             send(bucket, partition, options, replicaNodes, new SentRequest<>(request, admission, caller), true);
             return;
         }

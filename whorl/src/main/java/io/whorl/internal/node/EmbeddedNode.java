@@ -457,6 +457,11 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         return node;
     }
 
+    /** Returns the account of the node's heap. */
+    public MemoryAccount memory() {
+        return requests.memory();
+    }
+
     /** Returns true once the application has begun to close the node, but not if it stops for another reason. */
     public boolean isClosed() {
         StopReason reason = shutdown.reason();
