@@ -41,7 +41,7 @@ final class SoakProcess {
             commands.readLine(); // the cluster is complete
             node.awaitNextMayStop(Duration.ofMinutes(3));
             SoakWorkload workload = new SoakWorkload(node);
-            Future<?> load = threads.scheduleAtFixedRate(workload::step, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
+            Future<?> load = threads.scheduleWithFixedDelay(workload::step, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
             System.out.println("running");
             for (String command = commands.readLine();
                     command != null && !load.isDone();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs all features at a fixed rate on three processes of the size that the manual gives for a container of 512 MiB, and
+ * Runs all features at a low rate on three processes of the size that the manual gives for a container of 512 MiB, and
  * checks the manual's rule for their memory. This JVM adds a client, a mirror and backups, and kills one of the nodes now
  * and then. The other two run throughout, so that a leak shows.
  */
@@ -98,8 +98,9 @@ class SoakTest {
             SoakWorkload workload = new SoakWorkload(client);
             workload.putAllDocuments();
             int minutes = Integer.getInteger("whorl.test.soakMinutes");
+            long start = System.nanoTime();
             for (int minute = 1; minute <= minutes; minute++) {
-                runForAMinute(workload);
+                runUntil(start + TimeUnit.MINUTES.toNanos(minute), workload);
                 checkMemory(minute);
                 if (minute % MINUTES_PER_KILL == 1 && minute < minutes) {
                     Backup.of(client).to(directory.resolve("backup-" + minute));
@@ -115,9 +116,9 @@ class SoakTest {
         }
     }
 
-    private static void runForAMinute(SoakWorkload workload) {
+    private static void runUntil(long end, SoakWorkload workload) {
         LoadPacer pacer = new LoadPacer(Duration.ofMillis(SoakProcess.STEP_MILLIS));
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+
         while (System.nanoTime() - end < 0) {
             workload.step();
             pacer.afterRequest();
@@ -131,7 +132,7 @@ class SoakTest {
             int outside = Integer.parseInt(sizes[2]) - HEAP_MIB;
             String report = "minute " + minute + ", node " + node + ": " + heap + " MiB of live heap, at most "
                     + outside + " MiB outside the heap";
-            System.out.println(report);
+            System.out.println(report + ", " + ask(nodes.get(node), "problems"));
             if (heap > MAX_LIVE_HEAP_MIB || outside > MAX_OUTSIDE_HEAP_MIB) {
                 excesses.add(report);
             }

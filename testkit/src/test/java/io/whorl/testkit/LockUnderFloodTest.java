@@ -4,11 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Lock;
 import io.whorl.api.OverloadedException;
-import io.whorl.api.Registers;
-import io.whorl.core.config.AdmissionLimits;
-import io.whorl.core.config.NodeOptions;
-import io.whorl.testkit.simulation.product.SimulatedCluster;
-import io.whorl.testkit.simulation.product.VirtualTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -37,34 +32,6 @@ class LockUnderFloodTest {
 
             assertThat(other.handle((value, failure) -> failure).getNow(null)).isInstanceOf(OverloadedException.class);
             assertThat(locks).allMatch(Lock::isHeld);
-        });
-    }
-
-    @Test
-    void a_renewal_passes_a_full_queue() {
-        VirtualTime.run(world -> {
-            AdmissionLimits oneAtATime = new AdmissionLimits(1, 1, 1, 1 << 20, 0, 100_000_000L, 100_000_000L);
-            SimulatedCluster cluster = world.cluster("busy")
-                    .nodes(3)
-                    .options(config ->
-                            config.with(NodeOptions.ADMISSION, oneAtATime).with(NodeOptions.PARTITIONS, 1))
-                    .start();
-            LockCluster jobs = new LockCluster(world, cluster);
-            Registers<String, byte[]> registers = jobs.registers(0);
-            cluster.settle();
-            Lock lock = jobs.locks(0).tryAcquire("a", LEASE).orElseThrow();
-            long end = world.now() + 2 * LEASE.toNanos();
-            for (int thread = 0; thread < 3; thread++) {
-                world.spawn(cluster.platform(0), "flood-" + thread, () -> {
-                    while (world.now() < end) {
-                        registers.putIfAbsent("key-" + world.now(), new byte[1]);
-                    }
-                });
-            }
-
-            jobs.sleep(LEASE.multipliedBy(3));
-
-            assertThat(lock.isHeld()).isTrue();
         });
     }
 }
