@@ -30,6 +30,7 @@ final class FoldHistory {
         Record after = History.recordAfter(host, replica, key, batch);
         List<Sibling> pair = after.siblings().stream()
                 .filter(sibling -> Subtotal.isOfFold(sibling) && !before.has(sibling.dot()))
+                .filter(sibling -> sibling.dot().actor().equals(dot.actor()))
                 .toList();
         for (Sibling added : pair) {
             if (added.dot().equals(dot) && Subtotal.total(pair) == 0) {
