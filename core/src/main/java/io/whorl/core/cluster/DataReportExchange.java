@@ -46,6 +46,9 @@ public final class DataReportExchange {
     /** An estimate reads thousands of records and changes little, so it is refreshed only once in this many counts. */
     private static final int COUNTS_PER_ESTIMATE = 16;
 
+    /** The records that each call of {@link #countPeriodically} may read on average, plus one for each stored batch. */
+    private static final int RECORDS_PER_CALL = 256;
+
     private final NodeContext context;
     private final ConnectionTable connections;
     private final Outbox outbox;
@@ -54,6 +57,8 @@ public final class DataReportExchange {
     private final HintBudget hintBudget;
     private final ReplicaSurvey survey;
     private volatile int countsSoFar;
+
+    private volatile int countsSinceEstimate;
     private final Map<NodeId, DataReport> responses = new ConcurrentSkipListMap<>();
     private final boolean isPersistent;
     /** Whether each member's data survives a restart, as the member has reported. */
@@ -65,6 +70,11 @@ public final class DataReportExchange {
 
     private volatile long batchesAtLastCount = -1;
     private volatile long epochAtLastCount;
+
+    /** The stored batches, and the calls of {@link #countPeriodically} since, when the buckets with keys were last counted. */
+    private volatile long batchesAtRecount;
+
+    private volatile long callsSinceRecount;
 
     DataReportExchange(
             NodeContext context,
@@ -89,15 +99,39 @@ public final class DataReportExchange {
      * reads the disk, so it must not be called on a lane; only one thread at a time may call it.
      */
     public void count() {
+        count(true);
+    }
+
+    /**
+     * Like {@link #count()}, but counts the buckets that have keys only as often as their size and the rate of writes justify.
+     * An empty bucket is always counted, because its loss would not be reported.
+     */
+    public void countPeriodically() {
+        long batches = context.meters().get(Counter.STORAGE_BATCHES);
+        long records = localCounts.stream()
+                .mapToLong(bucketKeys -> Math.min(bucketKeys.keys(), StoredSize.MAX_COUNTED_RECORDS))
+                .sum();
+        boolean recounts = batches - batchesAtRecount + RECORDS_PER_CALL * ++callsSinceRecount >= records;
+        if (recounts) {
+            batchesAtRecount = batches;
+            callsSinceRecount = 0;
+        }
+        count(recounts);
+    }
+
+    private void count(boolean recounts) {
         ClusterState state = context.state().orElse(null);
         if (state == null || context.hasEnded()) {
             return;
         }
         long batches = context.meters().get(Counter.STORAGE_BATCHES);
         if (batches != batchesAtLastCount || state.epoch() != epochAtLastCount) {
-            boolean recountAll = state.epoch() != epochAtLastCount || ++countsSoFar % COUNTS_PER_ESTIMATE == 0;
+            boolean recountAll =
+                    state.epoch() != epochAtLastCount || (++countsSinceEstimate >= COUNTS_PER_ESTIMATE && recounts);
+            countsSinceEstimate = recountAll ? 0 : countsSinceEstimate;
+            long minReused = recounts ? StoredSize.MAX_COUNTED_RECORDS : 1;
             List<BucketKeyCount> reused = localCounts.stream()
-                    .filter(bucketKeys -> !recountAll && bucketKeys.keys() >= StoredSize.MAX_COUNTED_RECORDS)
+                    .filter(bucketKeys -> !recountAll && bucketKeys.keys() >= minReused)
                     .toList();
             batchesAtLastCount = reused.isEmpty() ? batches : -1;
             epochAtLastCount = state.epoch();
@@ -139,7 +173,7 @@ public final class DataReportExchange {
         return losses.keyCounts().typicalPerReplica(bucket);
     }
 
-    /** Returns true if {@link #count} has anything to do. An idle node can thereby skip the count. */
+    /** Returns true if {@link #count()} has anything to do. An idle node can thereby skip the count. */
     public boolean isDue() {
         ClusterState state = context.newestState();
         return state != null

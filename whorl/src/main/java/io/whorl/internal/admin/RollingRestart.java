@@ -53,7 +53,9 @@ public final class RollingRestart {
             long startedAt = lane.nanoTime();
             requests.callbacks().run(() -> {
                 try {
-                    count();
+                    synchronized (countLock) {
+                        dataReports.countPeriodically();
+                    }
                 } finally {
                     // The interval grows with the time that counting takes, as with many buckets on a slow disk.
                     lane.schedule(Math.max(COUNT_INTERVAL_NANOS, 50 * (lane.nanoTime() - startedAt)), this::countKeys);
