@@ -32,6 +32,8 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
@@ -352,27 +354,32 @@ public final class FollowRouter {
     }
 
     /** Tells each replica for how long to keep its dot log. Called in every round, before the logs are pruned. */
-    public void retainLogs() {
+    public void retainLogs(List<Replica> active) {
         long now = shard.now();
-        long bucket = 0;
-        long periodNanos = 0;
-        for (Replica replica : replicas.openReplicas()) {
-            if (replica.id().bucket() != bucket) {
-                bucket = replica.id().bucket();
-                periodNanos = retentionNanos(bucket, now);
+        Set<Long> retaining = new TreeSet<>();
+        for (BucketDefinition bucket : shard.state().buckets()) {
+            long periodNanos = retentionNanos(bucket, now);
+            if (periodNanos > 0) {
+                retaining.add(bucket.number());
+                replicas.openReplicas(bucket.number()).forEach(replica -> retainLog(replica, periodNanos, now));
             }
-            replica.maintenance().retainLog(periodNanos, now);
-            if (periodNanos > FOLLOWED_RETENTION_NANOS && shard.clock().isKnown()) {
-                replica.maintenance().persistLogAges(now, shard.clock().lower());
+        }
+        for (Replica replica : active) {
+            if (!retaining.contains(replica.id().bucket())) {
+                retainLog(replica, 0, now);
             }
         }
     }
 
-    private long retentionNanos(long bucket, long now) {
-        Duration configured = shard.state()
-                .bucket(bucket)
-                .flatMap(definition -> definition.options().keepChanges())
-                .orElse(Duration.ZERO);
-        return Math.max(configured.toNanos(), followed.isFollowed(bucket, now) ? FOLLOWED_RETENTION_NANOS : 0);
+    private void retainLog(Replica replica, long periodNanos, long now) {
+        replica.maintenance().retainLog(periodNanos, now);
+        if (periodNanos > FOLLOWED_RETENTION_NANOS && shard.clock().isKnown()) {
+            replica.maintenance().persistLogAges(now, shard.clock().lower());
+        }
+    }
+
+    private long retentionNanos(BucketDefinition bucket, long now) {
+        Duration configured = bucket.options().keepChanges().orElse(Duration.ZERO);
+        return Math.max(configured.toNanos(), followed.isFollowed(bucket.number(), now) ? FOLLOWED_RETENTION_NANOS : 0);
     }
 }

@@ -47,6 +47,8 @@ public final class AntiEntropy {
     private final Map<ReplicaId, Map<NodeId, RepairExchange>> exchanges = new TreeMap<>();
     private final Map<NodeId, PeerRepair> peerRepairs = new TreeMap<>();
     private final Map<NodeId, Long> lastMessageAt = new TreeMap<>();
+    private final ActiveReplicas active =
+            new ActiveReplicas(id -> exchanges.get(id).values(), this::peerRepair);
 
     /**
      * @param requestIds supplies increasing request ids
@@ -88,7 +90,9 @@ public final class AntiEntropy {
 
     /** Adds an opened replica. It has no peers until {@link #setPeers} is called. */
     public void add(Replica replica) {
-        replicas.put(replica.id(), new LocalReplica(replica));
+        LocalReplica local = new LocalReplica(replica);
+        replicas.put(replica.id(), local);
+        active.add(local);
         exchanges.put(replica.id(), new TreeMap<>());
         sweeps.start();
     }
@@ -112,6 +116,7 @@ public final class AntiEntropy {
         if (!exchanges.get(id).values().stream().allMatch(RepairExchange::isUntouched)) {
             return false;
         }
+        active.remove(replicas.get(id));
         replicas.remove(id).markDropped();
         exchanges.remove(id).forEach((peer, exchange) -> peerRepair(peer).makeIdle(exchange));
         return true;
@@ -133,6 +138,7 @@ public final class AntiEntropy {
      * slot change through different epochs and reset their state for this node, without notifying it.
      */
     public void setPeers(ReplicaId id, ReplicaPeers peers) {
+        replicas.get(id).wake();
         Map<NodeId, RepairExchange> byPeer = exchanges.get(id);
         for (NodeId peer : List.copyOf(byPeer.keySet())) {
             if (!peers.all().contains(peer) || peers.rejoined().contains(peer)) {
@@ -155,6 +161,7 @@ public final class AntiEntropy {
 
     /** Removes a dropped replica and all repair state for it. */
     public void remove(ReplicaId id) {
+        active.remove(replicas.get(id));
         replicas.remove(id).markDropped();
         Map<NodeId, RepairExchange> byPeer = exchanges.remove(id);
         byPeer.forEach((peer, exchange) -> peerRepair(peer).remove(exchange, false));
@@ -172,6 +179,7 @@ public final class AntiEntropy {
     public void pullIfMissing(ReplicaId id, NodeId peer, DotSet seen) {
         RepairExchange exchange = exchange(id, peer);
         if (exchange != null && !replicas.get(id).replica().seen().containsAll(seen)) {
+            exchange.local().wake();
             exchange.marks().addPeerDots(seen, DotSet.empty());
             peerRepair(peer).pullNow(exchange);
         }
@@ -258,7 +266,7 @@ public final class AntiEntropy {
      *     count
      */
     public boolean runRound() {
-        if (!spacing.isDue(replicas.size())) {
+        if (!spacing.isDue(active.all().size())) {
             return true;
         }
         responder.runRound();
@@ -266,19 +274,26 @@ public final class AntiEntropy {
         boolean busy = sweeps.sweepIfShortOfSpace();
         // Prune all replicas first, because reading a replica flushes the group commit.
         pruning.runRound(
-                replicas.size(),
-                () -> replicas.forEach((id, local) ->
-                        maintenance.prune(local, exchanges.get(id).values())));
-        for (LocalReplica local : replicas.values()) {
+                active.all().size(),
+                () -> active.all()
+                        .forEach(local -> maintenance.prune(
+                                local, exchanges.get(local.replica().id()).values())));
+        for (LocalReplica local : active.all()) {
             sweeps.sweepIfOverdue(local);
-            busy |= sweeps.repeatIfRefused(local);
-            busy |= maintenance.runRound(local);
+            boolean hasWork = sweeps.repeatIfRefused(local) | maintenance.runRound(local);
+            active.onVisited(local, hasWork);
+            busy |= hasWork;
         }
         for (PeerRepair peerRepair : peerRepairs.values()) {
             busy |= peerRepair.runRound();
         }
         spacing.onRoundFinished();
         return busy;
+    }
+
+    /** Returns the open replicas that do not {@linkplain ActiveReplicas rest}, in order. The others are healthy, and have empty logs. */
+    public List<Replica> activeReplicas() {
+        return active.all().stream().map(LocalReplica::replica).toList();
     }
 
     /** Called when a peer connects. If it is a new incarnation, the repair state for it is reset. */
@@ -360,9 +375,9 @@ public final class AntiEntropy {
         long replicasBehind = 0;
         long dots = 0;
         long openStreams = 0;
-        for (Map<NodeId, RepairExchange> byPeer : exchanges.values()) {
+        for (LocalReplica local : active.all()) {
             long dotsBefore = dots;
-            for (RepairExchange exchange : byPeer.values()) {
+            for (RepairExchange exchange : exchanges.get(local.replica().id()).values()) {
                 dots += exchange.dotsBehind();
                 openStreams += exchange.receiver().isOpen() ? 1 : 0;
             }
@@ -377,6 +392,13 @@ public final class AntiEntropy {
      */
     public Map<String, Long> zoneLags() {
         Map<String, Long> lags = new TreeMap<>();
+        if (shard.state().members().stream()
+                        .map(member -> shard.state().zoneOf(member.id()))
+                        .distinct()
+                        .count()
+                < 2) {
+            return lags;
+        }
         exchanges.forEach((id, byPeer) -> {
             Map<String, DotSet> missing = new TreeMap<>();
             for (RepairExchange exchange : byPeer.values()) {
@@ -439,6 +461,7 @@ public final class AntiEntropy {
         recordMessage(delivery.from());
         RepairExchange exchange = exchange(pull.replica(), delivery.from());
         if (exchange != null) {
+            exchange.local().wake();
             exchange.marks().addPeerDots(pull.seen(), pull.durable());
         }
         responder.serve(delivery, replica, pull);

@@ -2,6 +2,7 @@ package io.whorl.core.repair;
 
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.KeyHash;
+import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSetCodec;
@@ -16,6 +17,10 @@ final class LocalReplica {
     private boolean dropped;
     private boolean sweepRefused;
     private boolean sweepHeldBack;
+    private boolean wasSettled;
+
+    /** Null unless the replica {@linkplain ActiveReplicas rests}. */
+    private Runnable onWake;
 
     LocalReplica(Replica replica) {
         this.replica = replica;
@@ -42,6 +47,9 @@ final class LocalReplica {
 
     void setSweepRefused(boolean refused) {
         sweepRefused = refused;
+        if (refused) {
+            wake();
+        }
     }
 
     /** Returns true if the last sweep has left expired counters, because they had not been compared with the peers. */
@@ -51,6 +59,42 @@ final class LocalReplica {
 
     void setSweepHeldBack(boolean heldBack) {
         sweepHeldBack = heldBack;
+        if (heldBack) {
+            wake();
+        }
+    }
+
+    /** Returns true if the replica has nothing to sync, prune or sweep. An empty one is about to become idle instead. */
+    boolean isSettled() {
+        return replica.health() == ReplicaHealth.HEALTHY
+                && !replica.maintenance().isLogging()
+                && !sweepHeldBack
+                && replica.maintenance().unsweptExpiry() == Long.MAX_VALUE
+                && !replica.seen().isEmpty()
+                && replica.seen().equals(replica.durable());
+    }
+
+    /** Records a round's finding. Returns true if both this round and the previous one have found the replica settled. */
+    boolean staysSettled(boolean isSettled) {
+        boolean stays = wasSettled && isSettled;
+        wasSettled = isSettled;
+        return stays;
+    }
+
+    /** Begins a rest, at whose end the task runs. */
+    void rest(Runnable task) {
+        onWake = task;
+        replica.maintenance().onNextChange(this::wake);
+    }
+
+    /** Ends the rest, if there is one. Must be called whenever the replica's exchanges change. */
+    void wake() {
+        wasSettled = false;
+        Runnable task = onWake;
+        if (task != null) {
+            onWake = null;
+            task.run();
+        }
     }
 
     /** Returns the fingerprint of this replica's seen-set. */

@@ -16,11 +16,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 
 /**
  * The repair traffic from one lane to one peer: one summary of changes per round, and as many requests in flight as the
- * {@link RepairWindow} admits. A round examines every exchange, but a response only starts the next queued one, so the cost of catching up
+ * {@link RepairWindow} admits. A round examines every active exchange, but a response only starts the next queued one, so the cost of catching up
  * is proportional to the number of requests.
  */
 final class PeerRepair {
@@ -39,6 +40,10 @@ final class PeerRepair {
     private final RepairWindow window = new RepairWindow();
     private final SummaryExchange summaries;
     private final Map<ReplicaId, RepairExchange> exchanges = new TreeMap<>();
+
+    /** The exchanges of the {@link ActiveReplicas}. */
+    private final Map<ReplicaId, RepairExchange> active = new ConcurrentSkipListMap<>();
+
     private final Deque<RepairExchange> due = new ArrayDeque<>();
     private final Set<RepairExchange> open = new LinkedHashSet<>();
     /** The exchanges that may have work because the slots have changed. */
@@ -96,6 +101,7 @@ final class PeerRepair {
      */
     void add(RepairExchange exchange, boolean fresh) {
         exchanges.put(exchange.replica().id(), exchange);
+        active.put(exchange.replica().id(), exchange);
         summaries.add(exchange, fresh);
         if (!fresh) {
             changed.add(exchange);
@@ -110,6 +116,7 @@ final class PeerRepair {
     /** Drops the exchange of a replica that has become idle. The replica remains shared. */
     void makeIdle(RepairExchange exchange) {
         exchanges.remove(exchange.replica().id());
+        active.remove(exchange.replica().id());
         due.removeIf(exchange::equals);
         changed.remove(exchange);
         summaries.makeIdle(exchange);
@@ -122,13 +129,26 @@ final class PeerRepair {
     /** Adds the exchange of an idle replica that has been opened. */
     void activate(RepairExchange exchange) {
         exchanges.put(exchange.replica().id(), exchange);
+        active.put(exchange.replica().id(), exchange);
         summaries.activate(exchange);
+    }
+
+    void onResting(RepairExchange exchange, long fingerprint) {
+        active.remove(exchange.replica().id());
+        summaries.onResting(exchange, fingerprint);
+    }
+
+    /** @param fingerprint that of the seen-set with which the replica has rested */
+    void onWoken(RepairExchange exchange, long fingerprint) {
+        active.put(exchange.replica().id(), exchange);
+        summaries.onWoken(exchange, fingerprint);
     }
 
     /** Removes an exchange, because the replica is not shared any more or its repair state has to be reset. */
     void remove(RepairExchange exchange, boolean keepsReplica) {
         ReplicaId id = exchange.replica().id();
         exchanges.remove(id);
+        active.remove(id);
         due.removeIf(exchange::equals);
         changed.remove(exchange);
         forgetRequest(exchange);
@@ -235,7 +255,7 @@ final class PeerRepair {
         due.clear();
         changed.clear();
         long now = shard.now();
-        for (RepairExchange exchange : exchanges.values()) {
+        for (RepairExchange exchange : active.values()) {
             expire(exchange, now);
         }
         if (!shard.isReachable(peer)) {
@@ -245,7 +265,7 @@ final class PeerRepair {
         boolean busy = summaries.isOpen();
         boolean immediately = isNewlyConnected();
         roundsSinceConnect++;
-        for (RepairExchange exchange : exchanges.values()) {
+        for (RepairExchange exchange : active.values()) {
             exchange.checkForMissing(immediately);
             exchange.endRound();
             if (exchange.isDue()) {

@@ -183,6 +183,7 @@ final class RepairExchange {
      * Forgets the request in flight and everything known about the peer, for example because the peer has restarted.
      */
     void reset(boolean resumesStream) {
+        local.wake();
         marks.reset();
         onDisconnected();
         peerSeenAtLastRound = DotSet.empty();
@@ -229,6 +230,7 @@ final class RepairExchange {
      *     reported
      */
     void verify(boolean evenIfEqual) {
+        local.wake();
         catchUp.verify(evenIfEqual);
         pullWanted |= summaryConfirmed && catchUp.isVerifying();
     }
@@ -237,6 +239,7 @@ final class RepairExchange {
      * Pulls from the peer even if nothing seems to be missing, because what is known of the peer may be out of date.
      */
     void refresh() {
+        local.wake();
         catchUp.refresh();
         pullWanted = true;
     }
@@ -300,6 +303,11 @@ final class RepairExchange {
     /** Returns true if this exchange is in the same state as a new one between two empty replicas. */
     boolean isUntouched() {
         return !isOpen() && !receiver.isOpen() && !catchUp.isVerifying() && pushedUpTo == 0 && marks.areEmpty();
+    }
+
+    /** Returns true if neither node has anything to report or to request until one of the replicas changes. */
+    boolean isSettled() {
+        return summaryConfirmed && marks.agreeOn(replica.seen()) && !isBusy();
     }
 
     /** Returns true if this exchange has work now or will have soon. */

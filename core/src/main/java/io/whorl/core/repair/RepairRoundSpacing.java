@@ -3,7 +3,7 @@ package io.whorl.core.repair;
 import java.util.function.LongSupplier;
 
 /**
- * Decides in which intervals a lane runs a round of anti-entropy. A round visits every open replica, and sends a summary
+ * Decides in which intervals a lane runs a round of anti-entropy. A round visits every active replica, and sends a summary
  * for each one that has changed, whether by one write or by a thousand. If writes are spread over thousands of replicas,
  * a round in every interval costs more than the writes themselves. A busy lane with many replicas therefore spaces its
  * rounds.
@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  * acknowledged a write, and nodes exchange summaries when they connect or their slots change.
  */
 final class RepairRoundSpacing {
-    /** A busy lane waits one interval for each this many open replicas. */
+    /** A busy lane waits one interval for each this many active replicas. */
     static final int REPLICAS_PER_INTERVAL = 512;
 
     /** The maximum number of intervals between two rounds. */
@@ -31,10 +31,10 @@ final class RepairRoundSpacing {
     }
 
     /** Called once per interval. Returns true if the lane has to run a round, and then call {@link #onRoundFinished}. */
-    boolean isDue(int openReplicas) {
+    boolean isDue(int activeReplicas) {
         intervals++;
         boolean busy = served.getAsLong() - atLastRound >= BUSY_REQUESTS * intervals;
-        return !busy || intervals >= Math.min(MAX_INTERVALS, openReplicas / REPLICAS_PER_INTERVAL);
+        return !busy || intervals >= Math.min(MAX_INTERVALS, activeReplicas / REPLICAS_PER_INTERVAL);
     }
 
     /** Resets the counts. A round executes steps too, which must not count as load. */

@@ -100,7 +100,7 @@ public final class ReplicaRecovery {
      * unreadable.
      */
     public void detectQuarantined() {
-        for (Replica replica : replicas.values()) {
+        for (Replica replica : antiEntropy.activeReplicas()) {
             RecoveryProgress recovery = recoveries.get(replica.id());
             if (replica.health() == ReplicaHealth.UNREADABLE && (recovery == null || !recovery.salvaging)) {
                 begin(replica);

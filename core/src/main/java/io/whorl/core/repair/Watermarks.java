@@ -23,6 +23,15 @@ final class Watermarks {
         return peerSeen.isEmpty() && confirmedSeen.isEmpty() && (sentSeen == null || sentSeen.isEmpty());
     }
 
+    /** Returns true if each node knows that the other has exactly this seen-set, and that all of it is durable. */
+    boolean agreeOn(DotSet seen) {
+        return seen.equals(confirmedSeen)
+                && seen.equals(confirmedDurable)
+                && seen.equals(peerSeen)
+                && seen.equals(peerDurable)
+                && sentSeen == null;
+    }
+
     /** Forgets both directions, for example because the peer has restarted. */
     void reset() {
         clearConfirmed();

@@ -48,6 +48,11 @@ public final class ReplicaMaintenance {
         this.sweeper = sweeper;
     }
 
+    /** See {@link ReplicaStore#onNextChange}. */
+    public void onNextChange(Runnable task) {
+        store.onNextChange(task);
+    }
+
     // ---- recovery
 
     /** Loads the replica from storage. An unreadable replica is still opened, and its health reports the quarantine. */

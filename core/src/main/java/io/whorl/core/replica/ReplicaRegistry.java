@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 public final class ReplicaRegistry {
 
-    private final Map<ReplicaId, Replica> replicas = new TreeMap<>();
+    private final TreeMap<ReplicaId, Replica> replicas = new TreeMap<>();
 
     /** The open replicas again, for fast lookup. */
     private final ReplicaTable<Replica> table = new ReplicaTable<>();
@@ -121,6 +121,12 @@ public final class ReplicaRegistry {
     /** Returns the open replicas. */
     public Collection<Replica> openReplicas() {
         return replicas.values();
+    }
+
+    /** Returns the open replicas of one bucket. */
+    public Collection<Replica> openReplicas(long bucket) {
+        return replicas.subMap(new ReplicaId(bucket, 0), new ReplicaId(bucket + 1, 0))
+                .values();
     }
 
     /**

@@ -56,7 +56,7 @@ final class LaneStatusReporter {
     }
 
     private int catchingUp() {
-        return (int) replicas.openReplicas().stream()
+        return (int) antiEntropy.activeReplicas().stream()
                 .filter(replica -> replica.health() == ReplicaHealth.BEHIND)
                 .count();
     }
@@ -66,7 +66,7 @@ final class LaneStatusReporter {
         long quarantined = registers.health().unreadable().size();
         long logged = 0;
         long owed = 0;
-        for (Replica replica : replicas.openReplicas()) {
+        for (Replica replica : antiEntropy.activeReplicas()) {
             quarantined += replica.quarantineReason().isPresent() ? 1 : 0;
             logged += replica.logged().size();
             owed += replica.owed().size();

@@ -7,8 +7,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Schedules the anti-entropy rounds of one lane. Rounds run once per interval, and back off exponentially while they
- * find no work and the lane is idle; any activity restores the interval. A round visits every replica, so without the
- * backoff an idle node with many replicas would waste CPU time.
+ * find no work and the lane is idle; any activity restores the interval. Without the backoff, the
+ * rounds would keep waking an idle node.
  *
  * <p>All methods are called on the lane.
  */

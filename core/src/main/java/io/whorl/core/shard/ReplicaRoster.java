@@ -250,7 +250,7 @@ final class ReplicaRoster {
         if (adopted != newest) {
             return;
         }
-        for (Replica replica : List.copyOf(replicas.openReplicas())) {
+        for (Replica replica : antiEntropy.activeReplicas()) {
             ReplicaId id = replica.id();
             if (replica.isUntouched()
                     && isStable(newest, newest.bucket(id.bucket()).orElseThrow(), id.partition())

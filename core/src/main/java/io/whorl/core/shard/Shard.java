@@ -86,6 +86,7 @@ public final class Shard {
 
     // Usable only on the lane.
     final ReplicaRegistry replicas;
+    final AntiEntropy antiEntropy;
     public final ShardContext context;
     public final RequestTable requests;
     public final ReplicaService service;
@@ -100,7 +101,7 @@ public final class Shard {
     private final GroupCommit commits;
     private final SyncScheduler syncs;
     private final ShardRequests shardRequests;
-    private final AntiEntropy antiEntropy;
+
     private final ReplicaRecovery recovery;
     private final HintService hintService;
     private final HintDispatcher handover;
@@ -524,7 +525,7 @@ public final class Shard {
     }
 
     private boolean runRepairRound() {
-        followers.retainLogs();
+        followers.retainLogs(antiEntropy.activeReplicas());
         boolean busy = retirement.retryUnfinished(context.hasSpace()) | antiEntropy.runRound() | recovery.runRound();
         busy |= indexBuilder.runRound();
         if (requests.size() == 0) {

@@ -86,6 +86,9 @@ public final class ReplicaStore {
     private Runnable onRollback = () -> {};
     private Runnable onChange = () -> {};
 
+    /** Runs once, at the next change, rollback or quarantine; null if nothing waits for that. */
+    private Runnable onNextChange;
+
     /** Whether {@link #onChange} has run since the last sync began. */
     private boolean syncRequested;
 
@@ -127,8 +130,22 @@ public final class ReplicaStore {
         }
     }
 
+    /** Registers a task that runs once, at the next change, rollback or quarantine. */
+    public void onNextChange(Runnable task) {
+        onNextChange = task;
+    }
+
+    private void signalChange() {
+        Runnable task = onNextChange;
+        if (task != null) {
+            onNextChange = null;
+            task.run();
+        }
+    }
+
     /** Requests a sync for data that was stored or is about to be. */
     public void changed() {
+        signalChange();
         if (!syncRequested) {
             syncRequested = true;
             onChange.run();
@@ -197,6 +214,7 @@ public final class ReplicaStore {
 
     /** Resets the state in memory to the state on disk, after a batch or staged changes could not be stored. */
     public void undo() {
+        signalChange();
         if (hasStagedChanges()) {
             seen = seenBefore;
             usedMarkStored = usedMarkStoredBefore;
@@ -249,6 +267,7 @@ public final class ReplicaStore {
 
     /** Quarantines the replica, discards its state in memory, and returns the exception for the caller to throw. */
     public QuarantinedException quarantine(RuntimeException cause) {
+        signalChange();
         lockFreeReader.withdraw();
         onRollback.run();
         forgetStaged();
