@@ -192,8 +192,10 @@ public final class UpdateFences {
     }
 
     /** Unless all quorums overlap, an update that has missed a put may have begun after it, and must not be removed. */
-    private static boolean ordersPuts(BucketDefinition bucket) {
-        BucketOptions options = bucket.options();
+    private boolean ordersPuts(BucketDefinition bucket) {
+        // A handle keeps the definition with which it was opened.
+        BucketOptions options =
+                shard.state().bucket(bucket.number()).orElse(bucket).options();
         return options.writeQuorum() + Math.min(options.readQuorum(), options.writeQuorum()) > options.replicas();
     }
 

@@ -52,7 +52,7 @@ import java.util.function.Predicate;
  */
 public final class Replica implements SyncScheduler.Participant {
     private final ReplicaId id;
-    private final BucketDefinition bucket;
+    private volatile BucketDefinition bucket;
     private final long fingerprint;
     private final ReplicaStore store;
     private final HealthTracker healthTracker;
@@ -187,6 +187,11 @@ public final class Replica implements SyncScheduler.Participant {
 
     public BucketDefinition bucket() {
         return bucket;
+    }
+
+    /** Adopts the changed options of the bucket. */
+    public void redefine(BucketDefinition current) {
+        bucket = current;
     }
 
     /** Returns the bucket's fingerprint, which requests carry. */

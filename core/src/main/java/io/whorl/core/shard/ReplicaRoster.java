@@ -110,6 +110,12 @@ final class ReplicaRoster {
      * lane from adopting the state, so the remaining work is retried later.
      */
     void adopt(ClusterState newer) {
+        for (BucketDefinition bucket : newer.buckets()) {
+            if (adopted != newest
+                    || (newest != null && !newest.bucket(bucket.number()).equals(Optional.of(bucket)))) {
+                replicas.openReplicas(bucket.number()).forEach(replica -> replica.redefine(bucket));
+            }
+        }
         newest = newer;
         if (StorageFailure.run(
                 () -> adopt(adopted, newer),

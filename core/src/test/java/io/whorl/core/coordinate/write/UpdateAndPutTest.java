@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.state.ClusterChange.ChangeBucket;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
@@ -74,6 +76,30 @@ class UpdateAndPutTest extends KeyRaceFixture {
         update("book+pen", seen);
 
         await(put);
+
+        assertValues("lamp");
+    }
+
+    @Test
+    void a_put_does_so_once_the_quorums_have_been_changed_to_overlap() {
+        start(BucketOptions.builder().readQuorum(1).writeQuorum(1));
+        await(first.change(new ChangeBucket(bucket.name(), BucketOptions.defaults())));
+        world.run(3_000);
+        release(List.of(update("book+cup", read(first, 2))));
+
+        release(List.of(updateThatMisses(() -> second.write(bucket, KEY, PUT, 0))));
+
+        assertValues("lamp");
+    }
+
+    @Test
+    void a_busy_lane_still_acts_on_a_late_report() {
+        for (int i = 0; i < 3; i++) {
+            world.node(i).options = config -> config.with(NodeOptions.MAX_PENDING, 2);
+        }
+        start(BucketOptions.builder());
+
+        release(List.of(updateThatMisses(() -> second.write(bucket, KEY, PUT, 0))));
 
         assertValues("lamp");
     }
