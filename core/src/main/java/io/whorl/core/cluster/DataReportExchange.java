@@ -49,6 +49,8 @@ public final class DataReportExchange {
     /** The records that each call of {@link #countPeriodically} may read on average, plus one for each stored batch. */
     private static final int RECORDS_PER_CALL = 256;
 
+    private static final int MAX_CALLS_PER_RECOUNT = 120;
+
     private final NodeContext context;
     private final ConnectionTable connections;
     private final Outbox outbox;
@@ -56,7 +58,6 @@ public final class DataReportExchange {
     private final DataLossReporter losses;
     private final HintBudget hintBudget;
     private final ReplicaSurvey survey;
-    private volatile int countsSoFar;
 
     private volatile int countsSinceEstimate;
     private final Map<NodeId, DataReport> responses = new ConcurrentSkipListMap<>();
@@ -111,7 +112,8 @@ public final class DataReportExchange {
         long records = localCounts.stream()
                 .mapToLong(bucketKeys -> Math.min(bucketKeys.keys(), StoredSize.MAX_COUNTED_RECORDS))
                 .sum();
-        boolean recounts = batches - batchesAtRecount + RECORDS_PER_CALL * ++callsSinceRecount >= records;
+        boolean recounts = batches - batchesAtRecount + RECORDS_PER_CALL * ++callsSinceRecount >= records
+                || callsSinceRecount >= MAX_CALLS_PER_RECOUNT;
         if (recounts) {
             batchesAtRecount = batches;
             callsSinceRecount = 0;

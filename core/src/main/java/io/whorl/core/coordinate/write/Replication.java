@@ -22,7 +22,6 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.quorum.QuorumVerdict;
 import io.whorl.core.quorum.SlotTally;
-import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.RecordExcerpt;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
@@ -31,7 +30,6 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -163,12 +161,8 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
 
     /** Returns the filled record with the value that this step has stored for a key, or an empty one if it has deleted the key. */
     Record storedValue(byte[] key) {
-        return payload.arrivals(params).stream()
-                .filter(stored -> Arrays.equals(stored.key(), key))
-                .map(IncomingRecord::record)
-                .filter(record -> !record.siblings().isEmpty())
-                .findFirst()
-                .orElse(Record.empty());
+        Record stored = payload.recordOf(key);
+        return stored.siblings().isEmpty() ? Record.empty() : stored;
     }
 
     // ---- STORING

@@ -12,6 +12,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -27,6 +28,11 @@ sealed interface WritePayload {
 
     /** Returns the record that a fallback node stores as a hint. */
     RecordExcerpt hint();
+
+    /** Returns the filled record of one of the written keys. */
+    default Record recordOf(byte[] key) {
+        return hint().filled();
+    }
 
     /** Returns the dots of the writes whose effect the payload carries. */
     DotSet announced();
@@ -161,6 +167,15 @@ sealed interface WritePayload {
                 arrivals.add(new IncomingRecord(entry.key(), entry.record().fill(bases), entry.dots()));
             }
             return arrivals;
+        }
+
+        @Override
+        public Record recordOf(byte[] key) {
+            return entries.stream()
+                    .filter(entry -> Arrays.equals(entry.key(), key))
+                    .findFirst()
+                    .map(entry -> entry.record().fill(bases))
+                    .orElse(Record.empty());
         }
 
         @Override
