@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Runs the tasks of a backup or a restore on a few threads. */
 final class BackupWorkerPool implements AutoCloseable {
     private static final int MAX_WORKERS = 4;
+    private static final int MAX_WAITING_WORKERS = 128;
 
     /** A disk syncs several files concurrently in about the time that it needs for one. */
     private static final int MAX_IO_THREADS = 8;
@@ -36,6 +37,12 @@ final class BackupWorkerPool implements AutoCloseable {
     /** Creates a pool with the maximum number of threads. */
     static BackupWorkerPool withMaxThreads(String name) {
         return new BackupWorkerPool(name, MAX_WORKERS);
+    }
+
+    /** Creates a pool for tasks that mostly wait for the network, with as many threads as an eighth of the heap allows. */
+    static BackupWorkerPool forRoundTrips(String name, long bytesPerTask) {
+        long affordable = Runtime.getRuntime().maxMemory() / 8 / bytesPerTask;
+        return new BackupWorkerPool(name, (int) Math.max(MAX_WORKERS, Math.min(MAX_WAITING_WORKERS, affordable)));
     }
 
     private BackupWorkerPool(String name, int threadCount) {

@@ -41,6 +41,11 @@ final class GatedPass {
     private static final int MAX_ATTEMPTS = 5;
     private static final Duration MAX_GATE_WAIT = Duration.ofMinutes(2);
     private static final Duration GATE_POLL = Duration.ofMillis(200);
+    private static final long PART_BUFFER_BYTES = 512 << 10;
+    private static final long HEAP_PER_KEY_BYTES = 1 << 10;
+
+    /** A file is compressed, and each replica sends its copy of a changed value. */
+    private static final long HEAP_PER_FILE_BYTE = 32;
 
     private final BucketOperations cluster;
     private final Path directory;
@@ -151,7 +156,7 @@ final class GatedPass {
                     }));
         }
         try {
-            try (BackupWorkerPool workers = BackupWorkerPool.withMaxThreads("whorl-backup")) {
+            try (BackupWorkerPool workers = BackupWorkerPool.forRoundTrips("whorl-backup", bytesPerPart())) {
                 workers.run(tasks);
             }
             return gate.open();
@@ -160,6 +165,16 @@ final class GatedPass {
         } finally {
             gate.open();
         }
+    }
+
+    /** Estimates the heap that the largest part needs while it is rewritten. */
+    private long bytesPerPart() {
+        return PART_BUFFER_BYTES
+                + registers.keySet().stream()
+                        .flatMap(bucket -> buckets.get(bucket).files().values().stream())
+                        .mapToLong(part -> HEAP_PER_FILE_BYTE * part.bytes() + HEAP_PER_KEY_BYTES * part.keys())
+                        .max()
+                        .orElse(0);
     }
 
     private void rewrite(int bucket, int part, TransactionGate gate) throws IOException {
