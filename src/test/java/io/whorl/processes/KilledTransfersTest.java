@@ -91,6 +91,36 @@ class KilledTransfersTest {
         }
     }
 
+    @Test
+    void transfers_of_two_releases_keep_their_sum_through_an_upgrade_and_a_rollback() throws Exception {
+        String released = ReleasedVersion.FOURTH.classPathWithTests();
+        try (ProcessCluster cluster = new ProcessCluster(2, directory)) {
+            cluster.connectDirectly();
+            cluster.setClassPath(1, released);
+            cluster.startUntilServing(0, 1);
+            try (WhorlClient client = TransferProcess.connect(cluster.contactPoints(), Waits.LIMIT)) {
+                TransferProcess bank = new TransferProcess(client);
+                startCaller(cluster);
+                callers.add(ChildProcess.start(
+                        List.of(), released, TransferProcess.class.getName(), "released", cluster.contactPoints()));
+                awaitTransfers();
+                for (String classPath : List.of(ClassDataArchive.INSTANCE.classPath(), released)) {
+                    throttle();
+                    cluster.kill(1);
+                    cluster.setClassPath(1, classPath);
+                    cluster.startUntilServing(1);
+                    awaitTransfers();
+                }
+                Path backup = directory.resolve("backup");
+                assertThat(Backup.of(client).to(backup).transactionsConsistent())
+                        .isTrue();
+                killCallers();
+                assertRestores(backup, TRANSFERS_PER_STEP);
+                assertSumsAreZero(bank);
+            }
+        }
+    }
+
     private void startCaller(ProcessCluster cluster) throws IOException {
         callers.add(ChildProcess.start(
                 List.of(), TransferProcess.class, "caller" + startedCallers++, cluster.contactPoints()));

@@ -34,7 +34,7 @@ class RollbackDuringStreamTest {
 
     @Test
     void the_released_version_completes_a_join_that_this_version_began() throws Exception {
-        String released = ReleasedVersion.THIRD.classPath();
+        String released = ReleasedVersion.FOURTH.classPath();
         try (ProcessCluster cluster = new ProcessCluster(2, 1, directory)) {
             cluster.connectDirectly();
             cluster.startUntilServing(SOURCE);
@@ -63,7 +63,7 @@ class RollbackDuringStreamTest {
 
     @Test
     void the_released_version_completes_a_partial_stream_that_this_version_began() throws Exception {
-        String released = ReleasedVersion.THIRD.classPath();
+        String released = ReleasedVersion.FOURTH.classPath();
         List<String> keys = keysOfOnePartition();
         try (ProcessCluster cluster = new ProcessCluster(3, directory)) {
             cluster.connectDirectly();

@@ -109,7 +109,8 @@ public interface BucketOperations {
      * <p>The body runs on the calling thread. If another caller changes a register that it has used, the body runs again,
      * so it must have no effects outside the transaction. At most one run is committed. A run that will be repeated may see
      * values that never existed together. If the body throws an exception, nothing is written, and the exception reaches
-     * the caller only if the values that the run has read did exist together.
+     * the caller only if the values that the run has read did exist together. After a conflict, the oldest transaction goes
+     * first, so busy rivals cannot starve it.
      *
      * <p>The outcome of a {@link WhorlException} is {@link Outcome#UNKNOWN} only if the commit was sent and its result could
      * not be learned. To retry safely in that case, let the body read and write a register that is named after the request.
@@ -119,8 +120,9 @@ public interface BucketOperations {
      * @throws ReplicasFailedException with the outcome {@link Outcome#NOT_APPLIED} if the timeout has passed before a run
      *     could be committed
      * @throws QuorumUnavailableException if a majority of some register's replicas is unreachable
-     * @throws ChangeRefusedException if this is the cluster's first transaction that writes and uses several registers, and
-     *     a member is disconnected or runs a version without transactions
+     * @throws io.whorl.api.OverloadedException if earlier transactions have kept this one from starting for half of its timeout
+     * @throws ChangeRefusedException if the cluster was bootstrapped by a version without transactions and has not used them
+     *     since, and a member is disconnected or still runs such a version
      * @throws AccessDeniedException if this client lacks the right {@code read} for one of the buckets, or {@code write} for
      *     one that the body has written to
      * @throws IllegalArgumentException if the timeout is not positive

@@ -134,7 +134,18 @@ class MoveBandwidthTest {
     @Test
     void a_limit_raises_the_level_applies_to_every_member_and_survives_restarts() {
         VirtualTime.run(world -> {
-            SimulatedCluster cluster = start(world, ClusterLevel.LATEST);
+            int[] level = {ClusterLevel.CHANGES};
+            SimulatedCluster cluster = world.cluster("shop")
+                    .options(config -> config.with(NodeOptions.LEVEL, level[0])
+                            .with(NodeOptions.REPAIR_BYTES_PER_SECOND, OWN_LIMIT))
+                    .start();
+            level[0] = ClusterLevel.LATEST;
+            for (int i = 0; i < 3; i++) {
+                cluster.stop(i);
+            }
+            cluster.startAll();
+            cluster.awaitReady();
+            cluster.settle();
             cluster.node(0).limitMoveBandwidth(OptionalLong.empty());
             assertThat(cluster.node(0).status().clusterLevel()).hasValue(ClusterLevel.CHANGES);
             assertThat(cluster.node(0).status().moveBandwidth()).hasValue(OWN_LIMIT);

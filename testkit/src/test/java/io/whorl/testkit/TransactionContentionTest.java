@@ -137,7 +137,7 @@ class TransactionContentionTest {
 
             long alone = timeTransfers(1, 16);
             long contended = timeTransfers(64, 1);
-            System.err.println("XX " + alone / 16e6 + " " + contended / 64e6 + " " + counter("transaction_conflicts"));
+
             assertThat(balance(cluster.node(0), "bob")).isEqualTo(16 + 64);
             assertThat(contended / 64).isLessThan(2 * alone / 16);
         });
@@ -148,7 +148,6 @@ class TransactionContentionTest {
         run(() -> {
             long alone = timeTransfers(1, 96);
             long contended = timeTransfers(16, 6);
-            System.err.println("XX " + alone + " " + contended);
 
             assertThat(balance(cluster.node(0), "bob")).isEqualTo(2 * 96);
             assertThat(contended).isLessThan(2 * alone);
@@ -185,6 +184,83 @@ class TransactionContentionTest {
                             ReplicasFailedException.class,
                             e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_APPLIED));
             assertThat(accounts.get("carol")).isEmpty();
+        });
+    }
+
+    @Test
+    void a_body_that_outlasts_the_lease_of_its_reservations_commits_in_its_second_run() {
+        run(() -> {
+            cluster.network()
+                    .slow(
+                            cluster.hosts(),
+                            cluster.hosts(),
+                            Duration.ofMillis(10).toNanos());
+            BucketOperations client = world.home().connect(cluster);
+            Registers<String, Long> accounts = accounts(client);
+            AtomicLong runs = new AtomicLong();
+            whileEachNodeRepeats(
+                    node -> transfer(node, "alice", "bob", 1),
+                    () -> client.transact(Duration.ofMinutes(1), tx -> {
+                        runs.incrementAndGet();
+                        tx.put(accounts, "carol", tx.get(accounts, "alice").orElseThrow());
+                        return think(Duration.ofSeconds(2));
+                    }));
+
+            assertThat(runs).hasValue(2);
+        });
+    }
+
+    private Void think(Duration time) {
+        try {
+            world.sleep(time);
+            return null;
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    @ParameterizedTest(name = "its node dies: {0}")
+    @ValueSource(booleans = {true, false})
+    void the_reservations_of_a_body_that_hangs_end(boolean dies) {
+        run(() -> {
+            Registers<String, Long> accounts = accounts(cluster.node(0));
+            AtomicLong runs = new AtomicLong();
+            world.spawn(
+                    cluster.platform(0),
+                    "hanging",
+                    () -> cluster.node(0).transact(Duration.ofHours(1), tx -> {
+                        move(tx, accounts, "alice", "bob", 5);
+                        return runs.incrementAndGet() == 1
+                                ? accounts.update("alice", old -> 7L)
+                                : think(Duration.ofMinutes(30));
+                    }));
+            world.await("the second run has reserved", () -> runs.get() == 2);
+            if (dies) {
+                cluster.hosts().get(0).crash(false, world.random("crash"));
+            }
+
+            transfer(cluster.node(1), "alice", "bob", 1);
+
+            assertThat(balance(cluster.node(1), "alice")).isEqualTo(6);
+        });
+    }
+
+    @Test
+    void readers_abort_no_transaction_with_round_trips_of_300_ms() {
+        run(() -> {
+            cluster.network()
+                    .slow(
+                            cluster.hosts(),
+                            cluster.hosts(),
+                            Duration.ofMillis(150).toNanos());
+            whileEachNodeRepeats(node -> balance(node, "alice"), () -> {
+                for (int i = 0; i < 6; i++) {
+                    Registers<String, Long> accounts = accounts(cluster.node(i % 3));
+                    cluster.node(i % 3).transact(Duration.ofMinutes(1), tx -> move(tx, accounts, "alice", "bob", 1));
+                }
+            });
+
+            assertThat(counter("transactions_stalled")).isZero();
         });
     }
 

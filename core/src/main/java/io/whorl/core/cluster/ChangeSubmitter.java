@@ -120,7 +120,7 @@ public final class ChangeSubmitter {
                 }
             }
         };
-        ensureLevel(ClusterLevel.TRANSACTIONS, options.timeoutNanos(), created, remainingNanos -> {
+        LongConsumer create = remainingNanos -> {
             int replicas = context.newestState().buckets().stream()
                     .filter(bucket -> bucket.options().linearizable())
                     .mapToInt(bucket -> bucket.options().replicas())
@@ -128,7 +128,23 @@ public final class ChangeSubmitter {
             BucketOptions records =
                     BucketOptions.builder().linearizable().replicas(replicas).build();
             createBucket(TransactionBucket.NAME, records, remainingNanos, created);
-        });
+        };
+        // Transactions also work without spare gates, which need every member to be connected and to support them.
+        Callback<ClusterState> onRaised = new Callback<>() {
+            @Override
+            public void onSuccess(ClusterState raised) {
+                create.accept(nanosUntil(deadline));
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                ensureLevel(ClusterLevel.TRANSACTIONS, nanosUntil(deadline), created, create);
+            }
+        };
+        submit(
+                new ClusterChange.RaiseLevel(ClusterLevel.SPARE_GATES),
+                Math.max(1, options.timeoutNanos() / 2),
+                onRaised);
     }
 
     /** Asks the voters for a change. The callback receives the state that contains the change, on the cluster lane. */

@@ -349,15 +349,14 @@ final class Discovery {
             return;
         }
         List<Member> initialMembers = election.initialMembers(context::isConnected);
-        boolean hasZones =
-                initialMembers.stream().anyMatch(member -> !member.zone().isEmpty());
+
         ClusterState initialState = ClusterState.bootstrap(
                         new ClusterId(random.nextIdentity()),
                         settings.clusterName(),
                         initialMembers,
                         Placement.plan(initialMembers, settings.partitions(), Optional.empty(), context.bugs()),
                         List.of())
-                .withLevel(ClusterLevel.forBootstrap(supportedBy(initialMembers), hasZones));
+                .withLevel(ClusterLevel.forBootstrap(supportedBy(initialMembers)));
         LOG.info(
                 "Bootstrapping cluster '{}' ({}) with {} members",
                 initialState.name(),

@@ -173,6 +173,8 @@ public sealed interface RegisterMessage extends Message {
      * @param timeoutNanos the caller's remaining time
      * @param attributes the attributes of the new value
      * @param sparesLock true if a replace or remove must not apply to the value of a lock. Older releases ignore it
+     * @param priority the priority of the transaction that sends the request, which is lower for an older one; 0 for none.
+     *     Older releases ignore it
      */
     record RegisterWriterRequest(
             long request,
@@ -184,7 +186,8 @@ public sealed interface RegisterMessage extends Message {
             byte[] value,
             long timeoutNanos,
             RegisterAttributes attributes,
-            boolean sparesLock)
+            boolean sparesLock,
+            long priority)
             implements RegisterMessage {
         /** Creates a request that may change a lock. */
         public RegisterWriterRequest(
@@ -197,7 +200,7 @@ public sealed interface RegisterMessage extends Message {
                 byte[] value,
                 long timeoutNanos,
                 RegisterAttributes attributes) {
-            this(request, replica, type, key, expected, operation, value, timeoutNanos, attributes, false);
+            this(request, replica, type, key, expected, operation, value, timeoutNanos, attributes, false, 0);
         }
 
         /** Creates a request whose value, if it has one, never expires. */
@@ -226,7 +229,7 @@ public sealed interface RegisterMessage extends Message {
         /**
          * This attempt made no change, and the response carries the register's current state. This is also the normal
          * response to a get. In response to {@code SETTLE} it means that the partition cannot be settled, because a
-         * majority lacks data.
+         * majority lacks data. A prepare that yields to an older transaction gets no state.
          */
         STANDS,
         /** This attempt was not executed, and never will be. */

@@ -96,7 +96,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
                                 read.replicaId(),
                                 RegisterOperationType.GET,
                                 read.key(),
-                                RegisterOperation.PREFETCH,
+                                GetPurpose.PREFETCH.code(),
                                 read.operationId(),
                                 null,
                                 Math.max(1, read.deadlineNanos() - context.now()),
@@ -156,7 +156,8 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
                         command.value(),
                         Math.max(1, command.deadlineNanos() - sentAt),
                         command.attributes(),
-                        command.sparesLock()),
+                        command.sparesLock(),
+                        command.priority()),
                 command.deadlineNanos());
     }
 

@@ -20,6 +20,7 @@ import io.whorl.core.ring.ReplicaId;
  * @param sparesLock see {@link RegisterOperation}
  * @param deadlineNanos the deadline, in the lane's monotonic time
  * @param attributes the attributes of the new value
+ * @param priority see {@link RegisterOperation}
  */
 public record RegisterCommand(
         ReplicaId replicaId,
@@ -33,7 +34,8 @@ public record RegisterCommand(
         boolean fixedBound,
         boolean sparesLock,
         long deadlineNanos,
-        RegisterAttributes attributes) {
+        RegisterAttributes attributes,
+        long priority) {
 
     /** Creates a command about whose earlier attempts only {@code expected} is known. */
     public RegisterCommand(
@@ -57,12 +59,17 @@ public record RegisterCommand(
                 false,
                 false,
                 deadlineNanos,
-                RegisterAttributes.NONE);
+                RegisterAttributes.NONE,
+                0);
     }
 
     /** Returns a version that is lower than that of any change which an attempt of this operation can make. */
     long lowerBound() {
         return Math.max(expected, after);
+    }
+
+    GetPurpose purpose() {
+        return GetPurpose.of(type, expected);
     }
 
     RegisterCommand withExpected(long version) {
@@ -78,7 +85,8 @@ public record RegisterCommand(
                 fixedBound,
                 sparesLock,
                 deadlineNanos,
-                attributes);
+                attributes,
+                priority);
     }
 
     /** Returns this command, given that none of its attempts has made a change up to the given version. */
@@ -96,6 +104,7 @@ public record RegisterCommand(
                 fixedBound,
                 sparesLock,
                 deadlineNanos,
-                attributes);
+                attributes,
+                priority);
     }
 }

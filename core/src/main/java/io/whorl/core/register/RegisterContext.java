@@ -103,6 +103,11 @@ public interface RegisterContext {
         return 0;
     }
 
+    /** Returns the time within which the fastest other replica node usually responds, or 0 if that is unknown. */
+    default long usualResponseNanos(RegisterSlots slots) {
+        return 0;
+    }
+
     /** Sends a message, possibly to this node itself. The message may be lost. */
     void send(NodeId to, RegisterMessage message);
 

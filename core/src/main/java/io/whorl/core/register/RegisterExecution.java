@@ -122,7 +122,7 @@ final class RegisterExecution implements WriterTask {
 
     /** A prefetch only fills the writer's cache. No caller waits for its response. */
     private boolean isPrefetch() {
-        return request.type() == RegisterOperationType.GET && request.expected() == RegisterOperation.PREFETCH;
+        return GetPurpose.of(request.type(), request.expected()) == GetPurpose.PREFETCH;
     }
 
     private boolean onRead(RegisterPoll poll) {

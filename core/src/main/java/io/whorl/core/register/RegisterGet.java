@@ -30,7 +30,7 @@ final class RegisterGet {
     /** Starts a read. The callback is notified of the outcome by the deadline. */
     static void begin(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
         RegisterGet get = new RegisterGet(context, command, callback);
-        if (RegisterOperation.reservedMillis(command.type(), command.expected()) > 0) {
+        if (command.priority() != 0 || command.purpose() == GetPurpose.RESERVE_TO_CHANGE) {
             get.askWriter();
         } else {
             context.slots(command.replicaId()).ifPresentOrElse(get::ask, get::askWriter);
@@ -38,7 +38,7 @@ final class RegisterGet {
     }
 
     private void ask(RegisterSlots slots) {
-        if (command.expected() == RegisterOperation.PRECEDES_CHANGE && context.distanceNanos(slots) > 0) {
+        if (command.purpose() == GetPurpose.PRECEDES_CHANGE && context.distanceNanos(slots) > 0) {
             RegisterChange.prefetch(context, command, slots);
         }
         RegisterPoll[] self = new RegisterPoll[1];
@@ -79,7 +79,7 @@ final class RegisterGet {
             return new RegisterResult(false, record.version(), record.value(), poll.age(record), record.attributes());
         }
         long lastChange = record == null ? poll.purgedVersion() : record.version();
-        boolean needsBound = command.expected() == RegisterOperation.NEEDS_BOUND;
+        boolean needsBound = command.purpose() == GetPurpose.NEEDS_BOUND;
         return new RegisterResult(false, needsBound ? Math.max(lastChange, poll.reachedVersion()) : lastChange, null);
     }
 
@@ -88,7 +88,7 @@ final class RegisterGet {
      * the age.
      */
     private boolean awaitsAge(RegisterPoll poll, RegisterRecord record) {
-        return command.expected() == RegisterOperation.NEEDS_AGE
+        return command.purpose() == GetPurpose.NEEDS_AGE
                 && record != null
                 && !record.isRemoved()
                 && poll.age(record).committedNanos() == 0
@@ -100,7 +100,7 @@ final class RegisterGet {
         if (!ended) {
             ended = true;
             // A caller needs a result, even if it has sent the number that marks a prefetch.
-            boolean isMarked = command.expected() == RegisterOperation.PREFETCH;
+            boolean isMarked = command.purpose() == GetPurpose.PREFETCH;
             RegisterChange.begin(context, isMarked ? command.withExpected(0) : command, callback);
         }
     }

@@ -10,7 +10,7 @@ import io.whorl.core.ring.ReplicaId;
  * @param key the register's key
  * @param type the type of the operation
  * @param expected the version to replace or remove. For a putIfAbsent, the highest version in the partition that the
- *     caller had seen before it first sent the operation
+ *     caller had seen before it first sent the operation. For a get, the code of a {@link GetPurpose}
  * @param operationId the caller's id for the operation; not 0
  * @param value the new value; null for none
  * @param maybeSent whether the operation may have been sent before
@@ -20,6 +20,8 @@ import io.whorl.core.ring.ReplicaId;
  * @param fixedBound true if the coordinator must not raise the {@code expected} of a putIfAbsent. If the register was
  *     removed after that version, the result is then not applied and has no value. Older releases ignore it
  * @param sparesLock true if a replace or remove must not apply to the value of a lock. Older releases ignore it
+ * @param priority the priority of the transaction that has reserved the register, or 0; see {@link RegisterReservations}.
+ *     Older releases ignore it
  */
 public record RegisterOperation(
         byte[] key,
@@ -31,28 +33,8 @@ public record RegisterOperation(
         long after,
         long timeToLiveMillis,
         boolean fixedBound,
-        boolean sparesLock) {
-    /** The {@code expected} of a get that needs the register's age. Older releases ignore it. */
-    public static final long NEEDS_AGE = 1;
-
-    /**
-     * The {@code expected} of a get whose version becomes the {@code after} of an operation. If the register has no value,
-     * that version should be as high as possible, so that purging the tombstones of earlier removals does not look like
-     * a later change. Older releases ignore it.
-     */
-    public static final long NEEDS_BOUND = 2;
-
-    /** The {@code expected} of a get that a change of the register will probably follow. Older releases ignore it. */
-    static final long PRECEDES_CHANGE = 3;
-
-    /**
-     * The {@code expected} of a get that only makes the writer read the register, and whose response has no result. Older
-     * releases execute an ordinary get.
-     */
-    static final long PREFETCH = 4;
-
-    /** The {@code expected} of a get that reserves its register is this number plus the milliseconds of the reservation. */
-    private static final long RESERVES = 1_000;
+        boolean sparesLock,
+        long priority) {
     /** Creates an operation whose bound the coordinator may raise. */
     public RegisterOperation(
             byte[] key,
@@ -63,7 +45,7 @@ public record RegisterOperation(
             boolean maybeSent,
             long after,
             long timeToLiveMillis) {
-        this(key, type, expected, operationId, value, maybeSent, after, timeToLiveMillis, false, false);
+        this(key, type, expected, operationId, value, maybeSent, after, timeToLiveMillis, false, false, 0);
     }
 
     /** Creates an operation about whose earlier attempts only {@code expected} is known. */
@@ -72,50 +54,73 @@ public record RegisterOperation(
         this(key, type, expected, operationId, value, maybeSent, 0, 0);
     }
 
-    /**
-     * Returns the {@code expected} of a get after which the writer holds plain changes of the register back, until a
-     * transaction prepares it or the time has passed. Older releases ignore it. See {@link RegisterReservations}.
-     */
-    public static long reserving(long millis) {
-        return RESERVES + millis;
-    }
-
-    /** Returns the milliseconds for which a request reserves its register, or 0 if it does not. */
-    static long reservedMillis(RegisterOperationType type, long expected) {
-        return type == RegisterOperationType.GET ? Math.max(0, expected - RESERVES) : 0;
+    /** Returns this operation as one of the transaction with the given priority. */
+    public RegisterOperation withPriority(long transaction) {
+        return new RegisterOperation(
+                key,
+                type,
+                expected,
+                operationId,
+                value,
+                maybeSent,
+                after,
+                timeToLiveMillis,
+                fixedBound,
+                sparesLock,
+                transaction);
     }
 
     /** Returns this get, marked to ask further nodes if the first ones run a release that reports no age. */
     public RegisterOperation needingAge() {
-        return new RegisterOperation(key, type, NEEDS_AGE, operationId, value, maybeSent);
+        return new RegisterOperation(key, type, GetPurpose.NEEDS_AGE.code(), operationId, value, maybeSent);
     }
 
     /** Returns this get, marked as one that a change of the register will probably follow. */
     public RegisterOperation precedingChange() {
-        return new RegisterOperation(key, type, PRECEDES_CHANGE, operationId, value, maybeSent);
+        return new RegisterOperation(key, type, GetPurpose.PRECEDES_CHANGE.code(), operationId, value, maybeSent);
     }
 
     /** Returns true if this is a get that was marked by {@link #needingAge}. */
     public boolean needsAge() {
-        return type == RegisterOperationType.GET && expected == NEEDS_AGE;
+        return GetPurpose.of(type, expected) == GetPurpose.NEEDS_AGE;
     }
 
     /** Returns this operation, marked as one that may have been sent before. */
     public RegisterOperation asRetry() {
         return new RegisterOperation(
-                key, type, expected, operationId, value, true, after, timeToLiveMillis, fixedBound, sparesLock);
+                key,
+                type,
+                expected,
+                operationId,
+                value,
+                true,
+                after,
+                timeToLiveMillis,
+                fixedBound,
+                sparesLock,
+                priority);
     }
 
     /** Returns this change, which does not apply if the register holds a lock. */
     public RegisterOperation sparingLock() {
         return new RegisterOperation(
-                key, type, expected, operationId, value, maybeSent, after, timeToLiveMillis, fixedBound, true);
+                key,
+                type,
+                expected,
+                operationId,
+                value,
+                maybeSent,
+                after,
+                timeToLiveMillis,
+                fixedBound,
+                true,
+                priority);
     }
 
     /** Returns this putIfAbsent, which applies only if the register was removed no later than the given version. */
     public RegisterOperation withFixedBound(long version) {
         return new RegisterOperation(
-                key, type, version, operationId, value, maybeSent, after, timeToLiveMillis, true, sparesLock);
+                key, type, version, operationId, value, maybeSent, after, timeToLiveMillis, true, sparesLock, priority);
     }
 
     /**
@@ -136,6 +141,7 @@ public record RegisterOperation(
                 fixedBound,
                 sparesLock,
                 deadlineNanos,
-                attributes);
+                attributes,
+                priority);
     }
 }

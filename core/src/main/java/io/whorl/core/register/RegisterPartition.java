@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The registers of one partition on one of its replica nodes. This class owns the node's {@link RegisterReplica} and,
  * while the node is the partition's writer, its {@link TermWriter}. There is no election: a replica node begins a term
- * when it receives an operation.
+ * when it receives an operation. {@link WriterPhase} shows the life of a term.
  */
 final class RegisterPartition {
     /** The maximum number of operations that may wait for the writer. */
@@ -50,6 +50,9 @@ final class RegisterPartition {
     private final RegisterReservations reservations;
     private RegisterSlots slots;
     private RegisterReplica replica;
+    private WriterPhase phase = WriterPhase.IDLE;
+
+    /** Null unless the phase {@linkplain WriterPhase#hasTerm has a term}. */
     private TermWriter writer;
 
     /** The writer that has ended its term in order to begin the next; null at other times. */
@@ -64,12 +67,8 @@ final class RegisterPartition {
 
     private Runnable afterTakeover;
     private boolean closed;
-    private boolean beginningTerm;
-    private boolean backingOff;
-    private boolean maintenanceScheduled;
 
-    /** True while new operations wait for the next term, so that the writer can finish its tasks and end this one. */
-    private boolean endingTerm;
+    private boolean maintenanceScheduled;
 
     /** True from the end of a term that reached no majority until this node hears from a majority again. */
     private boolean cutOff;
@@ -368,7 +367,28 @@ final class RegisterPartition {
 
     void onWriterRequest(NodeId from, long incarnation, RegisterWriterRequest request, long deadlineNanos) {
         PendingOperation operation = new PendingOperation(from, incarnation, request, deadlineNanos);
-        reservations.admit(request, () -> accept(operation));
+        reservations.admit(request, () -> accept(operation), response -> context.respond(from, incarnation, response));
+    }
+
+    private void enter(WriterPhase next) {
+        check(phase.mayPrecede(next), "the next phase cannot be " + next);
+        check(next.hasTerm() == (writer != null), "the writer does not match the next phase, " + next);
+        if (next != phase) {
+            LOG.debug(
+                    "Node {}: the writer of the registers of {} goes from {} to {}; the promised term is {}",
+                    context.self(),
+                    id,
+                    phase,
+                    next,
+                    replica == null ? Term.NONE : replica.promised());
+        }
+        phase = next;
+    }
+
+    private void check(boolean invariant, String violation) {
+        if (!invariant) {
+            throw new IllegalStateException("the registers of " + id + " are in phase " + phase + ", but " + violation);
+        }
     }
 
     private void accept(PendingOperation operation) {
@@ -382,7 +402,7 @@ final class RegisterPartition {
             respond(operation, RegisterWriterStatus.UNABLE, noMajorityMessage());
         } else if (awaitingTerm.size() + (writer == null ? 0 : writer.pendingTasks()) >= MAX_WAITING_OPERATIONS) {
             reject(operation, MAX_WAITING_OPERATIONS + " operations on registers of this partition are in flight");
-        } else if (writer != null && !endingTerm) {
+        } else if (phase == WriterPhase.WRITING) {
             execute(operation);
         } else {
             awaitingTerm.add(operation);
@@ -414,6 +434,7 @@ final class RegisterPartition {
     }
 
     private void execute(PendingOperation operation) {
+        check(writer.slots().slotsEpoch() == slots.slotsEpoch(), "a term has outlived its slots");
         scheduleMaintenance();
         RegisterWriterRequest request = operation.request();
         if (request.type() == RegisterOperationType.SETTLE && request.expected() != slots.slotsEpoch()) {
@@ -485,7 +506,7 @@ final class RegisterPartition {
      * writer's first request.
      */
     private void beginTerm() {
-        if (beginningTerm || backingOff || writer != null) {
+        if (phase != WriterPhase.IDLE) {
             return;
         }
         Term term = nextTerm();
@@ -494,13 +515,15 @@ final class RegisterPartition {
             rejectAwaitingTerm("the disk of node " + context.self() + " is full");
             return;
         }
-        beginningTerm = true;
+        enter(WriterPhase.PROMISING);
         // The term is on disk before any other node learns of it, so that no term is ever begun twice.
         promisingReplica.whenDurable(() -> {
-            beginningTerm = false;
             if (replica == promisingReplica) {
                 onTermDurable();
-            } else if (replica != null) {
+                return;
+            }
+            enter(WriterPhase.IDLE);
+            if (replica != null) {
                 beginTermIfNeeded();
             }
         });
@@ -525,6 +548,7 @@ final class RegisterPartition {
             return;
         }
         writer = new TermWriter(context, replica, id, slots, takeBacklog(), this::onTermEnded);
+        enter(WriterPhase.WRITING);
         settled = false;
         maintenanceRuns = 0;
         List<PendingOperation> waiting = List.copyOf(awaitingTerm);
@@ -554,8 +578,11 @@ final class RegisterPartition {
     }
 
     private void onTermEnded(TermWriter endedWriter) {
+        check(endedWriter == writer, "a term has ended that was not the current one");
+        boolean wasDraining = phase == WriterPhase.DRAINING;
         writer = null;
         sweep = null;
+        enter(WriterPhase.IDLE);
         cutOff = endedWriter.wasCutOff();
         highestRound = Math.max(
                 highestRound, endedWriter.slots().slotsEpoch() == slots.slotsEpoch() ? endedWriter.highestRound() : 0);
@@ -567,11 +594,10 @@ final class RegisterPartition {
             unsettled.forEach(
                     operation -> reject(operation, "another writer has taken over, or the slots have changed"));
         }
-        if (endingTerm) {
-            endingTerm = false;
+        if (wasDraining) {
             rejectAwaitingTerm("the term has ended");
         }
-        if (endedWriter.wasSuperseded() && !backingOff) {
+        if (endedWriter.wasSuperseded()) {
             backOff();
         }
     }
@@ -595,9 +621,9 @@ final class RegisterPartition {
 
     /** Backs off because another node is the writer. This node tries again shortly if operations are still waiting. */
     private void backOff() {
-        backingOff = true;
+        enter(WriterPhase.BACKING_OFF);
         context.schedule(1 + context.random().nextInt(MAX_BACKOFF_NANOS), () -> {
-            backingOff = false;
+            enter(WriterPhase.IDLE);
             if (replica != null) {
                 beginTermIfNeeded();
             }
@@ -693,8 +719,10 @@ final class RegisterPartition {
         if (writer != ending) {
             return;
         }
-        endingTerm = writer.pendingTasks() > 0;
-        if (endingTerm) {
+        boolean isBusy = writer.pendingTasks() > 0;
+        // A term that ends while it drains rejects the waiting operations. A renewal keeps them.
+        enter(isBusy ? WriterPhase.DRAINING : WriterPhase.WRITING);
+        if (isBusy) {
             writer.whenIdle(() -> renewTermWhenIdle(ending));
         } else {
             renewing = replica.promised().equals(writer.term()) ? writer : null;

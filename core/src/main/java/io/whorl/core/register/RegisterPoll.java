@@ -25,8 +25,14 @@ import java.util.function.Predicate;
  * the replicas that have not responded, until the responses satisfy a condition.
  */
 final class RegisterPoll implements RegisterRequestTable.ResponseListener {
-    /** The round trip to a distant zone is added, because the callers take a retry to mean that a replica is late. */
+    /**
+     * The measured round trip is added, because the callers take a retry to mean that a replica is late, and because retries
+     * would add to an overload that makes all replicas slow.
+     */
     private static final long RETRY_INTERVAL_NANOS = 150_000_000L;
+
+    /** A lost request must be repeated well within a caller's timeout. */
+    private static final long MAX_RESPONSE_NANOS = 600_000_000L;
 
     private final RegisterContext context;
     private final RegisterSlots slots;
@@ -110,7 +116,11 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         long waitedNanos = now - sentAt;
         if (!ended
                 && waitedNanos >= RETRY_INTERVAL_NANOS
-                && waitedNanos >= RETRY_INTERVAL_NANOS + context.distanceNanos(slots)) {
+                && waitedNanos
+                        >= RETRY_INTERVAL_NANOS
+                                + Math.max(
+                                        context.distanceNanos(slots),
+                                        Math.min(MAX_RESPONSE_NANOS, context.usualResponseNanos(slots)))) {
             sentAt = now;
             retries++;
             replicaNodes.stream()

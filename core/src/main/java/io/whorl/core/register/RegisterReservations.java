@@ -2,71 +2,287 @@ package io.whorl.core.register;
 
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
+import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;
+import io.whorl.core.message.RegisterMessage.RegisterWriterStatus;
+import io.whorl.core.message.consensus.RegisterAge;
+import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.spi.Lane;
 import io.whorl.core.version.ByteKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
- * Lets a transaction change a register that plain calls change all the time. A plain change follows its read by one round
- * trip, and a transaction's prepare by three, so the transaction would lose every race.
+ * Lets the oldest transaction win a register, on the partition's writer. The rule is wound-wait (Rosenkrantz, Stearns and
+ * Lewis, System Level Concurrency Control for Distributed Database Systems, 1978).
  *
- * <p>After repeated conflicts, a transaction therefore reads the register with a get that reserves it. The writer then
- * holds plain changes of the register back, until any transaction prepares it or the reservation expires. A reservation
- * only delays requests, as the network could, so no promise depends on it.
+ * <p>After a conflict, a transaction reads with gets that reserve their registers. The gets carry its <em>priority</em>,
+ * which is lower for an older transaction. While a register is reserved:
+ *
+ * <ul>
+ *   <li>The reserving get of a younger transaction waits, unless both transactions only read the register.
+ *   <li>The prepare of a younger transaction is rejected. It must not wait, because the older transaction may be waiting
+ *       for one of its other intents.
+ *   <li>A plain change waits for the reservations that it has found, but for at most half of its timeout. If a prepare
+ *       makes it fail, the next plain change overtakes the younger transactions, so that they cannot starve its caller.
+ * </ul>
+ *
+ * <p>A reservation ends when its transaction changes the register or releases it, or when it is not renewed. It only delays
+ * requests and fails attempts, so safety does not depend on it, and a new writer starts without reservations.
+ *
+ * <p>A request that has passed through an older release has no priority. Such a reservation holds back only plain changes,
+ * and any prepare ends it. Such a prepare is never rejected, because the reservation may be its own.
  */
-final class RegisterReservations {
-    private static final long MAX_RESERVATION_MILLIS = 1_000;
+public final class RegisterReservations {
+    /** The priority of a transaction that has reserved nothing. */
+    public static final long YOUNGEST = Long.MAX_VALUE;
+
+    /** A reservation ends if it is not renewed for this long, because its caller may have died. */
+    public static final long LEASE_NANOS = 1_000_000_000L;
+
+    /** Shorter than the time after which a {@link RegisterChange} tries another writer. */
+    private static final long MAX_WAIT_NANOS = 8_000_000_000L;
+
+    private static final long NO_PRIORITY = 0;
 
     private final RegisterContext context;
-    private final Map<ByteKey, Reservation> reservations = new TreeMap<>();
-
-    /** @param heldBack the changes that wait, in order of arrival */
-    private record Reservation(long endsAt, List<Runnable> heldBack) {}
+    private final Map<ByteKey, ReservedRegister> registers = new TreeMap<>();
 
     RegisterReservations(RegisterContext context) {
         this.context = context;
     }
 
-    /** Runs the task that executes a request, either now or when the reservation of its register ends. */
-    void admit(RegisterWriterRequest request, Runnable task) {
-        long millis = RegisterOperation.reservedMillis(request.type(), request.expected());
-        if (millis == 0 && reservations.isEmpty()) {
-            task.run();
+    /** Either executes a request, now or after a wait, or responds to it. */
+    void admit(RegisterWriterRequest request, Runnable execute, Consumer<RegisterWriterResponse> respond) {
+        GetPurpose purpose = GetPurpose.of(request.type(), request.expected());
+        boolean hasPriority = request.priority() != NO_PRIORITY;
+        if (purpose == GetPurpose.RESERVE_TO_CHANGE || hasPriority && purpose == GetPurpose.RESERVE_TO_READ) {
+            registers
+                    .computeIfAbsent(new ByteKey(request.key()), ReservedRegister::new)
+                    .onReserve(request, purpose == GetPurpose.RESERVE_TO_CHANGE, execute, respond);
             return;
         }
-        ByteKey key = new ByteKey(request.key());
-        Reservation current = reservations.get(key);
-        if (current != null && mustWait(request, current)) {
-            current.heldBack().add(task);
-            return;
-        }
-        task.run();
-        if (current != null && request.attributes().intent()) {
-            end(key, current);
-        } else if (current == null && millis > 0) {
-            // A reservation is never extended, so a change waits for at most one.
-            long nanos = Math.min(millis, MAX_RESERVATION_MILLIS) * 1_000_000;
-            Reservation begun = new Reservation(context.now() + nanos, new ArrayList<>());
-            reservations.put(key, begun);
-            context.schedule(nanos, () -> end(key, begun));
+        ReservedRegister register = registers.isEmpty() ? null : registers.get(new ByteKey(request.key()));
+        if (hasPriority && (purpose == GetPurpose.RENEW || purpose == GetPurpose.RELEASE)) {
+            if (register != null && purpose == GetPurpose.RENEW) {
+                register.renew(request.priority());
+            } else if (register != null) {
+                register.release(request.priority());
+            }
+            respond.accept(notApplied(request));
+        } else if (register != null && request.attributes().intent()) {
+            register.onPrepare(request, execute, respond);
+        } else if (register != null && isPlainChange(request)) {
+            register.onPlainChange(request, execute);
+        } else {
+            execute.run();
         }
     }
 
-    /** A change does not wait if that could take more than half of its timeout. */
-    private boolean mustWait(RegisterWriterRequest request, Reservation reservation) {
+    /** The renewal of a lock never waits, because its owner could lose the lock. */
+    private static boolean isPlainChange(RegisterWriterRequest request) {
         RegisterOperationType type = request.type();
-        boolean isPlainChange = type == RegisterOperationType.PUT_IF_ABSENT
-                || type == RegisterOperationType.REPLACE
-                || type == RegisterOperationType.REMOVE;
-        return isPlainChange && reservation.endsAt() - context.now() <= request.timeoutNanos() / 2;
+        return (type == RegisterOperationType.PUT_IF_ABSENT
+                        || type == RegisterOperationType.REPLACE
+                        || type == RegisterOperationType.REMOVE)
+                && !LockMarker.isIn(request.value());
     }
 
-    private void end(ByteKey key, Reservation reservation) {
-        if (reservations.get(key) == reservation) {
-            reservations.remove(key);
-            reservation.heldBack().forEach(Runnable::run);
+    /** The register has not changed, so the response must leave open whether another attempt of the operation applies. */
+    private static RegisterWriterResponse notApplied(RegisterWriterRequest request) {
+        return new RegisterWriterResponse(
+                request.request(),
+                request.replica(),
+                RegisterWriterStatus.STANDS,
+                0,
+                null,
+                "",
+                RegisterAge.UNKNOWN,
+                Long.MAX_VALUE,
+                RegisterAttributes.NONE);
+    }
+
+    private static final class Reservation {
+        /** The position among the register's reservations, in order of arrival. */
+        long arrival;
+
+        boolean isExclusive;
+        long endsAt;
+    }
+
+    private static final class WaitingRequest {
+        final boolean isChange;
+        final BooleanSupplier mustWait;
+        final Runnable execute;
+        Lane.Timer timeout;
+
+        WaitingRequest(boolean isChange, BooleanSupplier mustWait, Runnable execute) {
+            this.isChange = isChange;
+            this.mustWait = mustWait;
+            this.execute = execute;
+        }
+    }
+
+    /** Exists while the register has a reservation. */
+    private final class ReservedRegister {
+        private final ByteKey key;
+        private final NavigableMap<Long, Reservation> byPriority = new TreeMap<>();
+        private final List<WaitingRequest> waiting = new ArrayList<>();
+        private long arrivals;
+
+        /** The version that a transaction has last replaced. A change that expects it will fail, and need not wait. */
+        private long replacedVersion = -1;
+
+        /** The next plain change overtakes the transactions that are younger than this priority. */
+        private long overtakesAfter = YOUNGEST;
+
+        ReservedRegister(ByteKey key) {
+            this.key = key;
+        }
+
+        void onReserve(
+                RegisterWriterRequest request,
+                boolean isExclusive,
+                Runnable execute,
+                Consumer<RegisterWriterResponse> respond) {
+            long priority = request.priority();
+            Reservation reservation = byPriority.get(priority);
+            if (reservation == null) {
+                reservation = new Reservation();
+                reservation.arrival = arrivals++;
+                reservation.endsAt = context.now() + leaseNanos(request);
+                byPriority.put(priority, reservation);
+                scheduleExpiry(priority, reservation);
+            } else if (priority != NO_PRIORITY) {
+                renew(priority);
+            }
+            reservation.isExclusive = isExclusive;
+            // The sender repeats a rejected get, and the reservation keeps its place meanwhile.
+            executeOrHold(
+                    new WaitingRequest(
+                            false,
+                            () -> byPriority.containsKey(priority) && hasOlderRival(priority, isExclusive),
+                            execute),
+                    request.timeoutNanos(),
+                    () -> respond.accept(new RegisterWriterResponse(
+                            request.request(),
+                            request.replica(),
+                            RegisterWriterStatus.REFUSED,
+                            0,
+                            "older transactions have reserved the register")));
+        }
+
+        private long leaseNanos(RegisterWriterRequest request) {
+            long millis = request.expected() - GetPurpose.RESERVE_TO_CHANGE.code();
+            return request.priority() == NO_PRIORITY
+                    ? Math.min(millis, LEASE_NANOS / 1_000_000) * 1_000_000
+                    : LEASE_NANOS;
+        }
+
+        private boolean hasOlderRival(long priority, boolean isExclusive) {
+            if (priority > NO_PRIORITY) {
+                for (Reservation older :
+                        byPriority.subMap(NO_PRIORITY, false, priority, false).values()) {
+                    if (isExclusive || older.isExclusive) {
+                        return true;
+                    }
+                }
+            }
+            return false;
+        }
+
+        void onPrepare(RegisterWriterRequest request, Runnable execute, Consumer<RegisterWriterResponse> respond) {
+            if (hasOlderRival(request.priority(), true)) {
+                respond.accept(notApplied(request));
+            } else {
+                changeForTransaction(request, execute);
+            }
+        }
+
+        private void changeForTransaction(RegisterWriterRequest request, Runnable execute) {
+            execute.run();
+            if (byPriority.containsKey(request.priority())) {
+                replacedVersion = request.expected();
+                if (waiting.stream().anyMatch(held -> held.isChange)) {
+                    overtakesAfter = request.priority();
+                }
+            }
+            byPriority.remove(NO_PRIORITY);
+            release(request.priority());
+        }
+
+        void onPlainChange(RegisterWriterRequest request, Runnable execute) {
+            // A transaction on one register commits with a plain change.
+            if (request.priority() != NO_PRIORITY && !hasOlderRival(request.priority(), true)) {
+                changeForTransaction(request, execute);
+            } else if (request.expected() > replacedVersion && byPriority.firstKey() > overtakesAfter) {
+                overtakesAfter = YOUNGEST;
+                execute.run();
+            } else {
+                long arrival = arrivals;
+                BooleanSupplier mustWait = () -> request.expected() > replacedVersion
+                        && (request.priority() == NO_PRIORITY
+                                ? byPriority.values().stream().anyMatch(found -> found.arrival < arrival)
+                                : hasOlderRival(request.priority(), true));
+                executeOrHold(new WaitingRequest(true, mustWait, execute), request.timeoutNanos() / 2, execute);
+            }
+        }
+
+        private void executeOrHold(WaitingRequest request, long maxNanos, Runnable onTimeout) {
+            if (!request.mustWait.getAsBoolean()) {
+                request.execute.run();
+                return;
+            }
+            waiting.add(request);
+            request.timeout = context.schedule(Math.min(maxNanos, MAX_WAIT_NANOS), () -> {
+                if (waiting.remove(request)) {
+                    onTimeout.run();
+                }
+            });
+        }
+
+        void renew(long priority) {
+            Reservation reservation = byPriority.get(priority);
+            if (reservation != null) {
+                reservation.endsAt = context.now() + LEASE_NANOS;
+            }
+        }
+
+        private void scheduleExpiry(long priority, Reservation reservation) {
+            context.schedule(Math.max(0, reservation.endsAt - context.now()), () -> {
+                if (byPriority.get(priority) != reservation) {
+                    return;
+                }
+                if (reservation.endsAt - context.now() > 0) {
+                    scheduleExpiry(priority, reservation);
+                } else {
+                    release(priority);
+                }
+            });
+        }
+
+        void release(long priority) {
+            byPriority.remove(priority);
+            if (byPriority.isEmpty()) {
+                registers.remove(key);
+            }
+            // Changes go first, because they would invalidate what a get has just read.
+            resume(true);
+            resume(false);
+        }
+
+        private void resume(boolean changes) {
+            for (WaitingRequest request : List.copyOf(waiting)) {
+                if (request.isChange == changes && !request.mustWait.getAsBoolean()) {
+                    waiting.remove(request);
+                    request.timeout.cancel();
+                    request.execute.run();
+                }
+            }
         }
     }
 }

@@ -465,16 +465,20 @@ public sealed interface KeyRequest<R> {
 
         @Override
         public void start(ShardRequests shard, PendingRequest<RegisterResult> pending) {
-            if (operation.type() == RegisterOperationType.GET
-                    && !pending.readWindow().isOpen()) {
+            if (isInReadWindow() && !pending.readWindow().isOpen()) {
                 shard.defer(pending, () -> begin(shard, pending));
             } else {
                 begin(shard, pending);
             }
         }
 
+        /** Gets that wait for an older transaction must not keep the gets of that transaction out. */
+        private boolean isInReadWindow() {
+            return operation.type() == RegisterOperationType.GET && operation.priority() == 0;
+        }
+
         private void begin(ShardRequests shard, PendingRequest<RegisterResult> pending) {
-            if (operation.type() == RegisterOperationType.GET) {
+            if (isInReadWindow()) {
                 // Each replica sends its value, and only after a whole burst of gets has begun.
                 pending.onValuesHeld((long) pending.bucket.options().replicas()
                         * shard.registers().expectedValueBytes());
@@ -545,12 +549,13 @@ public sealed interface KeyRequest<R> {
      * @param entries the transaction's registers in ascending order, of which at least one is written
      * @param isRetry true if an earlier attempt has met a conflict
      * @param oldValues what the body has read from each register that it writes; empty if the coordinator has to read that
+     * @param priority the priority with which the transaction has reserved its registers; 0 if it has not
      */
-    record CommitRequest(List<TransactionEntry> entries, boolean isRetry, List<SwapContent> oldValues)
+    record CommitRequest(List<TransactionEntry> entries, boolean isRetry, List<SwapContent> oldValues, long priority)
             implements KeyRequest<CommitResult> {
         /** Creates the request of a client, whose word must not decide what a rollback restores. */
-        public CommitRequest(List<TransactionEntry> entries, boolean isRetry) {
-            this(entries, isRetry, List.of());
+        public CommitRequest(List<TransactionEntry> entries, boolean isRetry, long priority) {
+            this(entries, isRetry, List.of(), priority);
         }
 
         @Override

@@ -167,7 +167,7 @@ public final class RegisterHost implements RegisterContext {
             callback.onFailure(RequestFailures.notStored(1, "the change of a register", StorageFailure.of(e)));
             return;
         }
-        registers.begin(command, callback);
+        registers.begin(command, transactions.withSpareGates(command, callback));
     }
 
     /**
@@ -350,6 +350,15 @@ public final class RegisterHost implements RegisterContext {
             }
         }
         return farthest;
+    }
+
+    @Override
+    public long usualResponseNanos(RegisterSlots partition) {
+        return partition.replicaNodes().stream()
+                .filter(node -> !node.equals(self()))
+                .mapToLong(shard.peers().monitor()::usualNanos)
+                .min()
+                .orElse(0);
     }
 
     @Override

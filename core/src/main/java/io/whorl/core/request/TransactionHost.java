@@ -11,11 +11,14 @@ import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.meter.Counter;
+import io.whorl.core.register.GetPurpose;
 import io.whorl.core.register.RegisterCommand;
-import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
+import io.whorl.core.register.RegisterSlots;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.KeyHash;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.runtime.NodeContext;
@@ -25,6 +28,7 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.transaction.CommitResult;
 import io.whorl.core.transaction.ObservedVersion;
 import io.whorl.core.transaction.RegisterAddress;
+import io.whorl.core.transaction.SpareGates;
 import io.whorl.core.transaction.StepReply;
 import io.whorl.core.transaction.SwapContent;
 import io.whorl.core.transaction.TransactionContext;
@@ -54,6 +58,9 @@ final class TransactionHost implements TransactionContext {
 
     /** The commits whose callers are waiting, in insertion order. */
     private final Set<WaitingCommit> waiting = new LinkedHashSet<>();
+
+    /** The callers that have closed the gate, and wait for the spare gates. */
+    private final Set<Callback<RegisterResult>> closingGates = new LinkedHashSet<>();
 
     private boolean sweeping;
 
@@ -89,7 +96,7 @@ final class TransactionHost implements TransactionContext {
         WaitingCommit commit = new WaitingCommit(callback);
         long recordBucket = state.transactionBucket().orElseThrow().number();
         commit.coordinator = new TransactionCoordinator(
-                this, recordBucket, request.entries(), request.isRetry(), deadlineNanos, commit);
+                this, recordBucket, request.entries(), request.isRetry(), request.priority(), deadlineNanos, commit);
         waiting.add(commit);
         commit.coordinator.begin(request.oldValues());
     }
@@ -130,16 +137,55 @@ final class TransactionHost implements TransactionContext {
         }
     }
 
+    /** Returns the callback for a caller's command. If the command changes the gate, the spare gates follow. */
+    Callback<RegisterResult> withSpareGates(RegisterCommand command, Callback<RegisterResult> caller) {
+        long bucket = command.replicaId().bucket();
+        if (command.type() == RegisterOperationType.GET
+                || !TransactionBucket.isGate(command.key())
+                || context.newestState()
+                        .transactionBucket()
+                        .filter(records -> records.number() == bucket)
+                        .isEmpty()) {
+            return caller;
+        }
+        return StepReply.callback(reply -> {
+            if (reply.failure() != null) {
+                caller.onFailure(reply.failure());
+            } else if (!reply.result().applied()) {
+                caller.onSuccess(reply.result());
+            } else if (command.value() == null) {
+                SpareGates.of(this, bucket).open();
+                caller.onSuccess(reply.result());
+            } else {
+                closeSpareGates(command, reply.result(), caller);
+            }
+        });
+    }
+
+    /** Runs at any cluster level, because a coordinator may already know a higher one than this node. */
+    private void closeSpareGates(RegisterCommand command, RegisterResult closed, Callback<RegisterResult> caller) {
+        closingGates.add(caller);
+        SpareGates.of(this, command.replicaId().bucket())
+                .close(ObservedVersion.of(closed), command.deadlineNanos(), failure -> {
+                    if (closingGates.remove(caller)) {
+                        failure.ifPresentOrElse(caller::onFailure, () -> caller.onSuccess(closed));
+                    }
+                });
+    }
+
     /** Fails all commits in flight, because the node stops. */
     void abort(FailureType kind, String detail) {
         List.copyOf(waiting).forEach(commit -> commit.coordinator.abandon(kind, detail));
+        List<Callback<RegisterResult>> closing = List.copyOf(closingGates);
+        closingGates.clear();
+        closing.forEach(caller -> caller.onFailure(Failure.of(kind, Outcome.UNKNOWN, detail)));
     }
 
     @Override
     public void read(RegisterAddress register, ReadMode mode, long deadlineNanos, Consumer<StepReply> reply) {
         boolean resolves = mode == ReadMode.RESOLVE;
         locate(register, deadlineNanos, reply, id -> {
-            long expected = resolves ? RegisterOperation.NEEDS_BOUND : 0;
+            long expected = (resolves ? GetPurpose.NEEDS_BOUND : GetPurpose.PLAIN).code();
             execute(
                     new RegisterCommand(
                             id,
@@ -160,6 +206,7 @@ final class TransactionHost implements TransactionContext {
             RegisterAddress register,
             ObservedVersion expected,
             SwapContent content,
+            long priority,
             long deadlineNanos,
             Consumer<StepReply> reply) {
         RegisterOperationType type = expected.absent() ? RegisterOperationType.SWAP_ABSENT : RegisterOperationType.SWAP;
@@ -176,7 +223,8 @@ final class TransactionHost implements TransactionContext {
                     false,
                     false,
                     deadlineNanos,
-                    content.attributes());
+                    content.attributes(),
+                    priority);
             execute(command, false, reply);
         });
     }
@@ -190,9 +238,7 @@ final class TransactionHost implements TransactionContext {
         ClusterState state = context.newestState();
         Optional<BucketDefinition> bucket = state == null ? Optional.empty() : state.bucket(register.bucket());
         if (bucket.isPresent()) {
-            long hash = bucket.get().hash(register.key().bytes());
-            next.accept(new ReplicaId(
-                    register.bucket(), KeyHash.partition(hash, state.ring().partitions())));
+            next.accept(new ReplicaId(register.bucket(), partitionOf(register, bucket.get(), state)));
         } else if (state != null && register.bucket() <= state.epoch()) {
             reply.accept(new StepReply(null, bucketDropped()));
         } else if (now() - deadlineNanos < 0) {
@@ -201,6 +247,11 @@ final class TransactionHost implements TransactionContext {
             String detail = "node " + context.id() + " has not learned of a new bucket in time; nothing was done";
             reply.accept(new StepReply(null, Failure.of(FailureType.QUORUM_UNAVAILABLE, Outcome.NOT_APPLIED, detail)));
         }
+    }
+
+    private static int partitionOf(RegisterAddress register, BucketDefinition bucket, ClusterState state) {
+        return KeyHash.partition(
+                bucket.hash(register.key().bytes()), state.ring().partitions());
     }
 
     /** Always queues the step, even on this lane, so that it runs after the lane has adopted the state that located it. */
@@ -223,6 +274,30 @@ final class TransactionHost implements TransactionContext {
         return new StepReply(
                 null,
                 new GeneralFailure(failure.kind(), failure.outcome(), failure.responded(), failure.required(), detail));
+    }
+
+    @Override
+    public boolean isAvailable(RegisterAddress register) {
+        ClusterState state = context.newestState();
+        return state.bucket(register.bucket())
+                .map(bucket -> RegisterSlots.of(state, bucket, partitionOf(register, bucket, state)))
+                .filter(slots -> slots.isMajority(registers::isResponsive))
+                .isPresent();
+    }
+
+    @Override
+    public boolean hasSpareGates() {
+        return context.newestState().level() >= ClusterLevel.SPARE_GATES;
+    }
+
+    @Override
+    public long roundTripNanos() {
+        long longest = 0;
+        for (Member member : context.newestState().members()) {
+            longest = Math.max(longest, shard.peers().distanceNanos(member.id()));
+            longest = Math.max(longest, shard.peers().monitor().roundTripNanos(member.id()));
+        }
+        return longest;
     }
 
     @Override

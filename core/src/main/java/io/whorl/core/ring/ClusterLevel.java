@@ -50,14 +50,18 @@ public final class ClusterLevel {
      */
     public static final int WRITE_ORDER = 9;
 
+    /** Lets a transaction pass a spare gate. An older node would let a backup close only the main one. */
+    public static final int SPARE_GATES = WRITE_ORDER;
+
     /** The highest level that this version supports. */
     public static final int LATEST = WRITE_ORDER;
 
     /**
-     * A cluster without zones is bootstrapped at this level if all its initial members support it. The levels above it
-     * change nothing until their features are used, so a new cluster leaves them out and can still be rolled back.
+     * A cluster is bootstrapped at this level if all its initial members support it. The first transaction or local write may
+     * come while a member is unreachable, when the level cannot be raised. A new cluster leaves the higher levels out, so it
+     * can be rolled back by one release.
      */
-    static final int BOOTSTRAP_MAX = CHANGES;
+    static final int BOOTSTRAP_MAX = TRANSACTIONS;
 
     private ClusterLevel() {}
 
@@ -81,13 +85,11 @@ public final class ClusterLevel {
     }
 
     /**
-     * Returns the level at which a new cluster starts. A cluster with zones starts with local writes, because the first
-     * one may come while a link between zones is cut, when the level cannot be raised.
+     * Returns the level at which a new cluster starts.
      *
      * @param supported the highest level that all initial members support
-     * @param hasZones true if any initial member has a zone
      */
-    public static int forBootstrap(int supported, boolean hasZones) {
-        return Math.min(hasZones ? Math.max(BOOTSTRAP_MAX, LOCAL_WRITES) : BOOTSTRAP_MAX, supported);
+    public static int forBootstrap(int supported) {
+        return Math.min(BOOTSTRAP_MAX, supported);
     }
 }

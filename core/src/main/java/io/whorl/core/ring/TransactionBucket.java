@@ -2,6 +2,7 @@ package io.whorl.core.ring;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.stream.IntStream;
 
 /**
  * The bucket of registers that holds the records of transactions, and the gate with which a backup pauses them. The first
@@ -23,6 +24,9 @@ public final class TransactionBucket {
 
     private static final byte[] GATE_KEY = "gate".getBytes(StandardCharsets.US_ASCII);
 
+    /** Part of the format: a backup must close every spare gate that any node may read. */
+    public static final int SPARE_GATES = 7;
+
     private TransactionBucket() {}
 
     /**
@@ -38,6 +42,18 @@ public final class TransactionBucket {
     /** Returns the key of the gate. The gate is closed while that register has a value. */
     public static byte[] gateKey() {
         return GATE_KEY.clone();
+    }
+
+    /** Returns the key of a spare gate, whose index is less than {@link #SPARE_GATES}. */
+    public static byte[] spareGateKey(int index) {
+        byte[] key = Arrays.copyOf(GATE_KEY, GATE_KEY.length + 1);
+        key[GATE_KEY.length] = (byte) ('1' + index);
+        return key;
+    }
+
+    /** Returns true if the key is that of a spare gate. */
+    public static boolean isSpareGate(byte[] key) {
+        return IntStream.range(0, SPARE_GATES).anyMatch(index -> Arrays.equals(key, spareGateKey(index)));
     }
 
     /** Returns true if the key is that of the gate. */

@@ -20,8 +20,14 @@ import io.whorl.core.transaction.TransactionDecider.Decision;
  * old y would precede it, so no serial order would exist.
  */
 public final class IntentResolver {
-    /** A transaction that is pending for this long is aborted, because its coordinator may have died. */
-    private static final long GRACE_NANOS = 1_000_000_000L;
+    /**
+     * A transaction that is pending for this many round trips is aborted, because its coordinator may have died. A commit
+     * usually needs six, and twice as many if it prepares in rounds.
+     */
+    private static final int GRACE_ROUND_TRIPS = 16;
+
+    private static final long MIN_GRACE_NANOS = 1_000_000_000L;
+    private static final long MAX_GRACE_NANOS = 10_000_000_000L;
 
     private final TransactionContext context;
     private final RegisterAddress register;
@@ -69,7 +75,9 @@ public final class IntentResolver {
     }
 
     private void decide() {
-        new TransactionDecider(context, intent.transaction(), GRACE_NANOS, deadline, this::onDecided, this::onUndecided)
+        long graceNanos =
+                Math.max(MIN_GRACE_NANOS, Math.min(MAX_GRACE_NANOS, GRACE_ROUND_TRIPS * context.roundTripNanos()));
+        new TransactionDecider(context, intent.transaction(), graceNanos, deadline, this::onDecided, this::onUndecided)
                 .begin();
     }
 

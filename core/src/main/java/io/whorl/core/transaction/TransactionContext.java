@@ -24,12 +24,32 @@ public interface TransactionContext {
     void read(RegisterAddress register, ReadMode mode, long deadlineNanos, Consumer<StepReply> reply);
 
     /** Replaces the content of a register, at most once, if the register is still in the expected state. */
-    void swap(
+    default void swap(
             RegisterAddress register,
             ObservedVersion expected,
             SwapContent content,
             long deadlineNanos,
+            Consumer<StepReply> reply) {
+        swap(register, expected, content, 0, deadlineNanos, reply);
+    }
+
+    /** Swaps with a priority. If an older transaction has reserved the register, the result is not applied, and has no state. */
+    void swap(
+            RegisterAddress register,
+            ObservedVersion expected,
+            SwapContent content,
+            long priority,
+            long deadlineNanos,
             Consumer<StepReply> reply);
+
+    /** Returns true if a majority of the register's replicas seems to respond. */
+    boolean isAvailable(RegisterAddress register);
+
+    /** Returns true if every member closes the {@link SpareGates} for a backup, so that a coordinator may rely on them. */
+    boolean hasSpareGates();
+
+    /** Returns the longest round trip that this node has measured to any member, or 0 if it knows none. */
+    long roundTripNanos();
 
     /** Returns the lane's monotonic time in nanoseconds. */
     long now();

@@ -12,6 +12,7 @@ import io.whorl.core.message.Failure.SizeFailure;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.register.LockMarker;
+import io.whorl.core.register.RegisterReservations;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.transaction.TransactionContext.ReadMode;
@@ -32,8 +33,8 @@ import java.util.function.Consumer;
  *       changed since the body read it, the attempt ends without a write. A first attempt of the node's own caller skips
  *       this step if the body has read them all.
  *   <li><b>Begin.</b> It creates the {@link TransactionRecord} as pending.
- *   <li><b>Prepare.</b> It replaces each of those registers with an {@link Intent}, on condition of its version. A first
- *       attempt prepares in parallel. A retry prepares in key order, so that one of two rivals gets through.
+ *   <li><b>Prepare.</b> It replaces each of those registers with an {@link Intent}, on condition of its version. It
+ *       prepares in parallel. Only a retry without reservations prepares in key order, so that one of two rivals gets through.
  *   <li><b>Validate.</b> It reads the registers that the body has only read. Each must be unchanged, and the gate, which
  *       a backup closes, must be open.
  *   <li><b>Decide.</b> It changes the record to committed, and responds. If the result of that change is lost, it reads
@@ -47,8 +48,11 @@ import java.util.function.Consumer;
 public final class TransactionCoordinator {
     private static final long GATE_POLL_NANOS = 20_000_000L;
 
-    /** A retry prepares in at most this many rounds. A long series would be aborted by the callers that wait for it. */
+    /** A longer series of prepares would be aborted by the callers that wait for it. */
     private static final int MAX_PREPARE_ROUNDS = 4;
+
+    /** How many ids the coordinator tries, to find one whose partition has a majority. */
+    private static final int MAX_ID_DRAWS = 32;
 
     /** More than a partition changes in a millisecond, so its versions do not run ahead of the time. */
     private static final long VERSIONS_PER_MILLI = 1_024;
@@ -60,6 +64,7 @@ public final class TransactionCoordinator {
     private final List<TransactionEntry> writes;
     private final List<TransactionEntry> reads;
     private final boolean isRetry;
+    private final long priority;
     private final long deadline;
     private final Callback<CommitResult> callback;
     private final RegisterAddress transaction;
@@ -76,6 +81,12 @@ public final class TransactionCoordinator {
     /** The record's register after step 2. */
     private RegisterResult pending;
 
+    /** The duration of the faster one of steps 2 and 3, which is what step 5 will probably need. */
+    private long changeNanos = Long.MAX_VALUE;
+
+    /** True if the last read of the gate went to a spare one. */
+    private boolean isAtSpareGate;
+
     private boolean gateWasClosed;
     private boolean commitSent;
     private boolean responded;
@@ -84,26 +95,38 @@ public final class TransactionCoordinator {
      * @param recordBucket the number of the bucket of transaction records
      * @param entries the transaction's registers in ascending order, of which at least one is written
      * @param isRetry true if an earlier attempt has met a conflict
+     * @param priority the priority with which the transaction has reserved its registers; 0 if it has not
      */
     public TransactionCoordinator(
             TransactionContext context,
             long recordBucket,
             List<TransactionEntry> entries,
             boolean isRetry,
+            long priority,
             long deadlineNanos,
             Callback<CommitResult> callback) {
         this.context = context;
         this.writes = entries.stream().filter(TransactionEntry::written).toList();
         this.reads = entries.stream().filter(entry -> !entry.written()).toList();
         this.isRetry = isRetry;
+        this.priority = priority;
         this.deadline = deadlineNanos;
         this.callback = callback;
-        byte[] id = new ByteWriter(TransactionRecord.ID_BYTES)
-                .i64(context.randomLong())
-                .i64(context.randomLong())
-                .toByteArray();
-        this.transaction = RegisterAddress.of(recordBucket, id);
+        this.transaction = chooseRecord(context, recordBucket);
         this.gate = RegisterAddress.of(recordBucket, TransactionBucket.gateKey());
+    }
+
+    private static RegisterAddress chooseRecord(TransactionContext context, long recordBucket) {
+        for (int draws = 1; ; draws++) {
+            byte[] id = new ByteWriter(TransactionRecord.ID_BYTES)
+                    .i64(context.randomLong())
+                    .i64(context.randomLong())
+                    .toByteArray();
+            RegisterAddress address = RegisterAddress.of(recordBucket, id);
+            if (draws == MAX_ID_DRAWS || context.isAvailable(address)) {
+                return address;
+            }
+        }
     }
 
     /**
@@ -199,7 +222,11 @@ public final class TransactionCoordinator {
     }
 
     private void readGate(Consumer<StepReply> reply) {
-        context.read(gate, ReadMode.INSPECT, deadline, reply);
+        Optional<RegisterAddress> spare = context.hasSpareGates() && !context.isAvailable(gate)
+                ? SpareGates.of(context, gate.bucket()).findAvailable()
+                : Optional.empty();
+        isAtSpareGate = spare.isPresent();
+        context.read(spare.orElse(gate), ReadMode.INSPECT, deadline, reply);
     }
 
     private static boolean isClosed(StepReply gateReply) {
@@ -208,6 +235,11 @@ public final class TransactionCoordinator {
 
     private void awaitOpenGate(RegisterResult closed) {
         gateWasClosed = true;
+        if (priority != 0) {
+            // The caller must first give up its reservations, because plain changes continue during a backup.
+            respond(false);
+            return;
+        }
         if (deadline - context.now() <= GATE_POLL_NANOS) {
             failAtDeadline();
             return;
@@ -219,7 +251,7 @@ public final class TransactionCoordinator {
                 check();
             }
         };
-        if (closed.age().storedNanos() >= TransactionBucket.GATE_TIMEOUT_NANOS) {
+        if (!isAtSpareGate && closed.age().storedNanos() >= TransactionBucket.GATE_TIMEOUT_NANOS) {
             context.swap(gate, ObservedVersion.of(closed), SwapContent.ABSENT, deadline, next);
         } else {
             context.schedule(GATE_POLL_NANOS, () -> readGate(next));
@@ -259,8 +291,10 @@ public final class TransactionCoordinator {
 
     /** @param ifRejected runs if a purge has passed the bound, and the record was certainly never stored */
     private void storeRecord(ObservedVersion absent, Runnable next, Runnable ifRejected) {
+        long sentAt = context.now();
         context.swap(transaction, absent, record.encode(), deadline, reply -> {
             if (reply.isApplied()) {
+                changeNanos = Math.min(changeNanos, context.now() - sentAt);
                 pending = reply.result();
                 next.run();
             } else if (reply.failure() == null) {
@@ -294,13 +328,15 @@ public final class TransactionCoordinator {
             next.run();
             return;
         }
-        int rounds = isRetry ? MAX_PREPARE_ROUNDS : 1;
+        int rounds = isRetry && priority == 0 ? MAX_PREPARE_ROUNDS : 1;
         int end = Math.min(writes.size(), prepares.size() + (writes.size() + rounds - 1) / rounds);
         List<Integer> indexes = new ArrayList<>();
         for (int i = prepares.size(); i < end; i++) {
             indexes.add(i);
         }
+        long sentAt = context.now();
         StepReply.all(indexes, this::storeIntent, replies -> {
+            changeNanos = Math.min(changeNanos, context.now() - sentAt);
             prepares.addAll(replies);
             prepare(next);
         });
@@ -314,7 +350,13 @@ public final class TransactionCoordinator {
                 : context.attributesFor(write.timeToLiveMillis());
         SwapContent after = write.value() == null ? SwapContent.ABSENT : new SwapContent(write.value(), attributes);
         Intent intent = new Intent(transaction, before, after);
-        context.swap(write.address(), record.writes().get(index).expected(), intent.encode(), deadline, reply);
+        context.swap(
+                write.address(),
+                record.writes().get(index).expected(),
+                intent.encode(),
+                priority == 0 ? RegisterReservations.YOUNGEST : priority,
+                deadline,
+                reply);
     }
 
     private void onPrepared() {
@@ -338,25 +380,24 @@ public final class TransactionCoordinator {
     // ---- step 4
 
     private void validate(List<TransactionEntry> entries, boolean withGate, Runnable ifValid) {
-        List<RegisterAddress> registers = new ArrayList<>();
-        entries.forEach(entry -> registers.add(entry.address()));
+        List<Consumer<Consumer<StepReply>>> steps = new ArrayList<>();
+        entries.forEach(entry -> steps.add(reply -> context.read(entry.address(), ReadMode.INSPECT, deadline, reply)));
         if (withGate) {
-            registers.add(gate);
+            steps.add(this::readGate);
         }
-        StepReply.all(
-                registers, (register, reply) -> context.read(register, ReadMode.INSPECT, deadline, reply), replies -> {
-                    Optional<Failure> failure = StepReply.firstFailure(replies);
-                    boolean valid = failure.isEmpty() && !(withGate && isClosed(replies.get(entries.size())));
-                    for (int i = 0; valid && i < entries.size(); i++) {
-                        valid = isUnchanged(
-                                entries.get(i).read(), replies.get(i).result());
-                    }
-                    if (valid) {
-                        ifValid.run();
-                    } else {
-                        abort(failure);
-                    }
-                });
+        StepReply.all(steps, Consumer::accept, replies -> {
+            Optional<Failure> failure = StepReply.firstFailure(replies);
+            gateWasClosed = withGate && isClosed(replies.get(entries.size()));
+            boolean valid = failure.isEmpty() && !gateWasClosed;
+            for (int i = 0; valid && i < entries.size(); i++) {
+                valid = isUnchanged(entries.get(i).read(), replies.get(i).result());
+            }
+            if (valid) {
+                ifValid.run();
+            } else {
+                abort(failure);
+            }
+        });
     }
 
     private boolean isUnchanged(ObservedVersion read, RegisterResult current) {
@@ -371,7 +412,8 @@ public final class TransactionCoordinator {
     // ---- steps 5 and 6
 
     private void commit() {
-        if (context.now() - deadline >= 0) {
+        // A decision that meets the deadline would leave the caller with an unknown outcome.
+        if (deadline - context.now() <= changeNanos) {
             failAtDeadline();
             cleanUp().beginWith(pending);
             return;
@@ -446,12 +488,13 @@ public final class TransactionCoordinator {
         if (!responded) {
             responded = true;
             context.count(committed ? Counter.TRANSACTIONS_COMMITTED : Counter.TRANSACTION_CONFLICTS);
-            callback.onSuccess(new CommitResult(committed));
+            callback.onSuccess(new CommitResult(committed, gateWasClosed));
         }
     }
 
     private void failAtDeadline() {
-        failUnapplied(Failure.of(FailureType.TIMED_OUT, Outcome.UNKNOWN, "its timeout has passed. Raise the timeout"));
+        failUnapplied(Failure.of(
+                FailureType.TIMED_OUT, Outcome.UNKNOWN, "its timeout left too little time. Raise the timeout"));
     }
 
     /** Reports the failure of a step before the commit. Whatever became of that step, no value has changed. */

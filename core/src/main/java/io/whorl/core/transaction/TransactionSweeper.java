@@ -5,6 +5,7 @@ import io.whorl.core.meter.Counter;
 import io.whorl.core.register.LocalRegisterScan;
 import io.whorl.core.register.RegisterContext;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.transaction.TransactionDecider.Decision;
 import io.whorl.core.version.MalformedBytesException;
 import java.util.List;
@@ -16,7 +17,8 @@ import java.util.function.Supplier;
 /**
  * Finishes the transactions that their coordinators have left behind. The sweeper looks through the lane's own replicas of
  * the transaction records, and takes over a record that it has been finding for a minute. Until then only the coordinator
- * removes a record, so the coordinator has that long to learn its outcome.
+ * removes a record, so the coordinator has that long to learn its outcome. The sweeper also opens the {@link SpareGates} that
+ * a backup has left closed.
  */
 public final class TransactionSweeper {
     private static final long INTERVAL_NANOS = 30_000_000_000L;
@@ -46,6 +48,9 @@ public final class TransactionSweeper {
         Map<RegisterAddress, Long> before = foundAt;
         foundAt = new TreeMap<>();
         LocalRegisterScan.StoredRegisterVisitor visitor = (id, key, record, done) -> {
+            if (!record.isRemoved() && TransactionBucket.isSpareGate(key)) {
+                SpareGates.of(context, id.bucket()).open(RegisterAddress.of(id.bucket(), key));
+            }
             if (!isTransactionRecord(key, record)) {
                 done.run();
                 return;

@@ -69,10 +69,10 @@ class LocalWriteLevelTest {
     }
 
     @Test
-    void a_new_cluster_without_zones_can_be_rolled_back() {
+    void a_new_cluster_without_zones_can_be_rolled_back_by_one_release() {
         nodes = world.cluster(3);
 
-        assertThat(level()).isEqualTo(ClusterLevel.CHANGES);
+        assertThat(level()).isEqualTo(ClusterLevel.TRANSACTIONS);
     }
 
     @Test

@@ -192,7 +192,7 @@ class RegisterRetryTest {
                 .orElseThrow();
         long removal = change(neighbour, REMOVE, change(neighbour, PUT_IF_ABSENT, 0));
         world.run(100);
-        long bound = send(new RegisterOperation(KEY, GET, RegisterOperation.NEEDS_BOUND, 1, null, false))
+        long bound = send(new RegisterOperation(KEY, GET, GetPurpose.NEEDS_BOUND.code(), 1, null, false))
                 .result
                 .version();
         world.run(60_000);

@@ -68,7 +68,8 @@ final class RegisterMessageCodec {
                 .setExpected(m.expected())
                 .setOperation(m.operation())
                 .setTimeoutNanos(m.timeoutNanos())
-                .setSparesLock(m.sparesLock());
+                .setSparesLock(m.sparesLock())
+                .setPriority(m.priority());
         if (m.value() != null) {
             request.setValue(FieldCodec.bytes(m.value()));
         }
@@ -232,7 +233,8 @@ final class RegisterMessageCodec {
                 value(m.hasValue(), m.getValue()),
                 number(m.getTimeoutNanos(), "a time"),
                 attributes(m.getAttributes(), m.hasValue()),
-                m.getSparesLock());
+                m.getSparesLock(),
+                m.getPriority());
     }
 
     private static RegisterWriterResponse decode(RegisterWire.RegisterAnswer m) {

@@ -246,7 +246,8 @@ public final class MessageGenerator {
                     null,
                     positive(),
                     RegisterAttributes.NONE,
-                    flag()),
+                    flag(),
+                    number()),
             () -> new RegisterWriterRequest(
                     number(),
                     replica(),

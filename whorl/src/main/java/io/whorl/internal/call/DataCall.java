@@ -147,7 +147,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
 
             @Override
             public DataCall<CommitResult> commit(CommitRequest commit) {
-                return new CommitCall(bucket, commit.entries(), commit.isRetry(), options);
+                return new CommitCall(bucket, commit.entries(), commit.isRetry(), options, commit.priority());
             }
         });
     }
@@ -557,7 +557,8 @@ public sealed interface DataCall<R> extends ClientCall<R> {
      * conflict, so the body would be applied again.
      */
     @WireName("Commit")
-    record CommitCall(long bucket, List<TransactionEntry> entries, boolean isRetry, CoordinatorOptions options)
+    record CommitCall(
+            long bucket, List<TransactionEntry> entries, boolean isRetry, CoordinatorOptions options, long priority)
             implements DataCall<CommitResult> {
         /** Copies the list and rejects null entries. */
         public CommitCall {
@@ -576,7 +577,7 @@ public sealed interface DataCall<R> extends ClientCall<R> {
             CallValidator.validateCommit(definition, entries);
             member.submit(
                     definition,
-                    new CommitRequest(entries, isRetry),
+                    new CommitRequest(entries, isRetry, priority),
                     CallValidator.validateOptions(options, timeoutNanos),
                     callback);
         }

@@ -25,7 +25,10 @@ public final class OlderClients {
         if (!(result instanceof ClusterState state) || state.level() <= clientLevel) {
             return result;
         }
-        List<BucketDefinition> buckets = state.applicationBuckets().stream()
+        // A backup that finds no bucket of transaction records would not pause transactions.
+        boolean knowsTransactions = clientLevel >= ClusterLevel.TRANSACTIONS;
+        List<BucketDefinition> visible = knowsTransactions ? state.buckets() : state.applicationBuckets();
+        List<BucketDefinition> buckets = visible.stream()
                 .map(bucket -> clientLevel < ClusterLevel.CHANGES ? withoutLimits(bucket) : bucket)
                 .map(bucket -> clientLevel < ClusterLevel.INDEXES ? bucket.withIndexes(List.of()) : bucket)
                 .toList();
@@ -41,7 +44,7 @@ public final class OlderClients {
                 state.voters(),
                 state.retirement(),
                 Math.max(clientLevel, ClusterLevel.JOURNAL),
-                0);
+                knowsTransactions ? state.moveBandwidth() : 0);
     }
 
     private static BucketDefinition withoutLimits(BucketDefinition bucket) {

@@ -5,6 +5,7 @@ import io.whorl.api.BucketMismatchException;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.register.GetPurpose;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
@@ -90,7 +91,7 @@ public final class GroupRegister {
 
     /** Reads the group. */
     public GroupSnapshot read(long timeoutNanos) {
-        return send(RegisterOperationType.GET, RegisterOperation.NEEDS_AGE, null, timeoutNanos);
+        return send(RegisterOperationType.GET, GetPurpose.NEEDS_AGE.code(), null, timeoutNanos);
     }
 
     /** Writes the group, if the register is still as it was seen. Otherwise returns its current state. */

@@ -13,6 +13,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.register.GetPurpose;
 import io.whorl.core.register.LockMarker;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterPage;
@@ -109,7 +110,7 @@ public record RegisterOps<K, V>(
             return binding(bytes).token(newOperationId(), highestVersions.get(partition(bytes)));
         }
         RegisterOperation read =
-                new RegisterOperation(bytes, RegisterOperationType.GET, RegisterOperation.NEEDS_BOUND, 1, null, false);
+                new RegisterOperation(bytes, RegisterOperationType.GET, GetPurpose.NEEDS_BOUND.code(), 1, null, false);
         try {
             observe(read, Op.uncounted(() -> prepare(read)).await());
         } catch (WhorlException | IllegalStateException e) {

@@ -13,6 +13,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.register.GetPurpose;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.request.KeyRequest;
@@ -20,9 +21,10 @@ import io.whorl.core.request.KeyRequest.CommitRequest;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.state.ClusterState;
-import io.whorl.core.transaction.RegisterAddress;
+import io.whorl.core.transaction.CommitResult;
 import io.whorl.core.transaction.SwapContent;
 import io.whorl.core.transaction.TransactionEntry;
+import io.whorl.internal.lane.StackProbe;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.RequestDispatcher;
@@ -30,15 +32,16 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Sends the requests of one call of {@code transact}, which share a deadline. All methods block. A failure has an unknown
  * outcome only if it is that of a commit.
  */
-final class TransactionRequests {
+final class TransactionRequests implements AutoCloseable {
+    private static final long MIN_RETRY_NANOS = 1_000_000L;
+
     private final RequestDispatcher requests;
     private final Platform platform;
     private final long timeoutNanos;
@@ -47,10 +50,16 @@ final class TransactionRequests {
     /** The exception of the last read that has failed. */
     private WhorlException readFailure;
 
-    /** The registers that the body's reads reserve, and for how long. */
-    private Set<RegisterAddress> contended = Set.of();
+    /** Null before the first conflict, and while a backup pauses the transaction. */
+    private TransactionReservations reservations;
 
-    private long reservationMillis;
+    private boolean isAdmitted;
+
+    /** True if the last attempt has met a backup. */
+    private boolean isPaused;
+
+    /** The time that the requests of the current run have taken. */
+    private long requestNanos;
 
     TransactionRequests(RequestDispatcher requests, long timeoutNanos) {
         this.requests = requests;
@@ -85,28 +94,88 @@ final class TransactionRequests {
 
     /** Reads the registers for the body. The bound of an absent register is as high as possible, for the sake of its commit. */
     void read(List<UsedRegister> registers) {
-        List<RegisterResult> results = get(
-                registers,
-                register -> contended.contains(register.address())
-                        ? RegisterOperation.reserving(reservationMillis)
-                        : RegisterOperation.NEEDS_BOUND);
+        List<RegisterResult> results;
+        if (reservations == null) {
+            results = get(registers, register -> plainGet(register, GetPurpose.NEEDS_BOUND));
+        } else {
+            reservations.add(registers);
+            results = get(registers, reservations::reservingGet);
+        }
         for (int i = 0; i < registers.size(); i++) {
             registers.get(i).onRead(results.get(i));
         }
     }
 
-    /**
-     * Makes the next run reserve the registers that a failed run has tried to change, so that plain changes wait for it. A
-     * run with one register needs no such help, because its commit is a plain change itself.
-     */
-    void reserveFromNowOn(List<UsedRegister> used, long millis) {
-        reservationMillis = millis;
-        contended = used.size() < 2
-                ? Set.of()
-                : used.stream()
-                        .filter(UsedRegister::isChanged)
-                        .map(UsedRegister::address)
-                        .collect(Collectors.toSet());
+    private static RegisterOperation plainGet(UsedRegister register, GetPurpose purpose) {
+        return new RegisterOperation(register.key(), RegisterOperationType.GET, purpose.code(), 1, null, false);
+    }
+
+    /** Makes the next run reserve its registers, unless it has to wait for a backup. */
+    void onConflict(List<UsedRegister> used, long attemptNanos) {
+        if (isPaused) {
+            close();
+        } else {
+            if (reservations == null) {
+                reservations = TransactionReservations.open(requests, timeoutNanos - remainingNanos());
+            }
+            reservations.onConflict(used, attemptNanos, Math.max(0, attemptNanos - requestNanos));
+        }
+    }
+
+    /** Records that a run of the body begins. */
+    void onRun() {
+        requestNanos = 0;
+    }
+
+    /** Releases the reservations. */
+    @Override
+    public void close() {
+        if (reservations != null) {
+            reservations.close();
+            reservations = null;
+        }
+    }
+
+    private long priority() {
+        return reservations == null ? 0 : reservations.priority();
+    }
+
+    /** Sends requests, once the transaction is admitted. Those that may wait for a rival or a backup do not count as load. */
+    private <R> R inFlight(Supplier<R> request) {
+        boolean isLoad = reservations == null && !isPaused;
+        // An overflow between entering and leaving would lower the limit for good.
+        StackProbe.requireRoomForRequest();
+        if (isLoad && !isAdmitted) {
+            admit();
+        } else if (isLoad) {
+            requests.transactions().enter();
+        } else if (reservations != null) {
+            reservations.setInRequest(true);
+        }
+        long startedAt = platform.nanoTime();
+        try {
+            return request.get();
+        } finally {
+            requestNanos += platform.nanoTime() - startedAt;
+            if (isLoad) {
+                requests.transactions().leave();
+            } else if (reservations != null) {
+                reservations.setInRequest(false);
+            }
+        }
+    }
+
+    /** Leaves half of the time for the transaction itself. */
+    private void admit() {
+        long maxWaitNanos = requireTime() / 2;
+        isAdmitted = requests.transactions().admit(maxWaitNanos);
+        if (!isAdmitted) {
+            requireMayContinue();
+            throw readFailed(new OverloadedException(
+                    Duration.ofNanos(Math.max(MIN_RETRY_NANOS, maxWaitNanos / 8)),
+                    "transact: nothing was done, because too many earlier transactions of this process were in flight for"
+                            + " half of the timeout. Retry later, or run fewer transactions at once"));
+        }
     }
 
     /** Returns true if the exception is that of a read, rather than one that the body has derived from what it read. */
@@ -127,7 +196,7 @@ final class TransactionRequests {
         if (read.size() < 2) {
             return true;
         }
-        List<RegisterResult> current = get(read, register -> 0);
+        List<RegisterResult> current = get(read, register -> plainGet(register, GetPurpose.PLAIN));
         for (int i = 0; i < read.size(); i++) {
             if (!read.get(i).observed().isConfirmedBy(current.get(i), bugs)) {
                 return false;
@@ -136,15 +205,16 @@ final class TransactionRequests {
         return true;
     }
 
-    private List<RegisterResult> get(List<UsedRegister> registers, ToLongFunction<UsedRegister> expected) {
-        if (registers.isEmpty()) {
-            return List.of();
-        }
+    private List<RegisterResult> get(List<UsedRegister> registers, Function<UsedRegister, RegisterOperation> toGet) {
+        return registers.isEmpty() ? List.of() : inFlight(() -> sendGets(registers, toGet));
+    }
+
+    private List<RegisterResult> sendGets(
+            List<UsedRegister> registers, Function<UsedRegister, RegisterOperation> toGet) {
         BulkSender<RegisterResult> gets = new BulkSender<>(
                 requests, RequestKind.GET, registers.size(), requireTime(), (node, index, nanos, callback) -> {
                     UsedRegister register = registers.get(index);
-                    RegisterOperation get = new RegisterOperation(
-                            register.key(), RegisterOperationType.GET, expected.applyAsLong(register), 1, null, false);
+                    RegisterOperation get = toGet.apply(register);
                     node.submit(register.bucket(), new RegisterRequest(get), CoordinatorOptions.of(0, nanos), callback);
                 });
         gets.await();
@@ -183,10 +253,30 @@ final class TransactionRequests {
      * @return false after a conflict
      */
     boolean commit(List<UsedRegister> used, boolean isRetry, boolean isContended) {
-        // The coordinator would read the registers that the body has only written, but without reserving them.
-        read(used.stream()
-                .filter(register -> !register.wasRead() && contended.contains(register.address()))
-                .toList());
+        if (reservations != null) {
+            // The coordinator would read the registers that the body has only written, but without reserving them.
+            read(used.stream().filter(register -> !register.wasRead()).toList());
+        }
+        boolean isCoordinated = used.size() > 1 && used.stream().anyMatch(UsedRegister::isChanged);
+        isPaused &= isCoordinated;
+        if (isRetry || used.isEmpty()) {
+            return sendCommit(used, isRetry, isContended);
+        }
+
+        boolean isBaseline = isCoordinated && requests.transactions().isUnloaded();
+        long before = requestNanos;
+        boolean committed = false;
+        try {
+            committed = sendCommit(used, false, isContended);
+            return committed;
+        } finally {
+            if (isAdmitted) {
+                requests.transactions().onCommit(requestNanos - before, timeoutNanos, isBaseline && committed);
+            }
+        }
+    }
+
+    private boolean sendCommit(List<UsedRegister> used, boolean isRetry, boolean isContended) {
         if (used.stream().noneMatch(UsedRegister::isChanged)) {
             return validate(used);
         }
@@ -198,8 +288,9 @@ final class TransactionRequests {
                 used.stream().map(UsedRegister::toEntry).toList();
         List<SwapContent> oldValues = isContended ? List.of() : oldValues(used);
         try {
-            return send(last.bucket(), new CommitRequest(entries, isRetry, oldValues))
-                    .committed();
+            CommitResult result = send(last.bucket(), new CommitRequest(entries, isRetry, oldValues, priority()));
+            isPaused = result.paused();
+            return result.committed();
         } catch (BucketMismatchException e) {
             // The coordinator knows only the number of a bucket that was dropped or holds a lock.
             List<String> names = used.stream()
@@ -232,18 +323,40 @@ final class TransactionRequests {
         }
         LockOwnership.requireNoLock(register.bucket(), register.readContent().value());
         RegisterOperation change = register.toChange(platform.randomUuid().getMostSignificantBits());
-        return send(register.bucket(), new RegisterRequest(change)).applied();
+        return send(register.bucket(), new RegisterRequest(change.withPriority(priority())))
+                .applied();
     }
 
+    /** Repeats a request that a lane has rejected, because the transaction was admitted as a whole. */
     private <R> R send(BucketDefinition bucket, KeyRequest<R> request) {
-        long nanos = requireTime();
+        return inFlight(() -> {
+            while (true) {
+                long nanos = requireTime();
+                try {
+                    return requests.<R>await(
+                            "transact",
+                            nanos,
+                            (node, callback) ->
+                                    node.submit(bucket, request, CoordinatorOptions.of(0, nanos), callback));
+                } catch (OverloadedException e) {
+                    long delayNanos = Math.max(MIN_RETRY_NANOS, e.retryAfter().toNanos());
+                    if (e.outcome() != Outcome.NOT_APPLIED || remainingNanos() - delayNanos < timeoutNanos / 4) {
+                        throw orTimeout(e);
+                    }
+                    pause(delayNanos);
+                }
+            }
+        });
+    }
+
+    /** Sleeps between two attempts. */
+    void pause(long nanos) {
         try {
-            return requests.<R>await(
-                    "transact",
-                    nanos,
-                    (node, callback) -> node.submit(bucket, request, CoordinatorOptions.of(0, nanos), callback));
-        } catch (OverloadedException e) {
-            throw orTimeout(e);
+            platform.sleep(nanos);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new RequestInterruptedException(
+                    Outcome.NOT_APPLIED, "transact: the calling thread was interrupted between two attempts");
         }
     }
 

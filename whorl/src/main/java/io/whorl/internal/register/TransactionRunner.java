@@ -1,7 +1,5 @@
 package io.whorl.internal.register;
 
-import io.whorl.api.Outcome;
-import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.Transaction;
 import io.whorl.api.WhorlException;
@@ -14,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** One call of {@code transact}: runs the body, tries to commit it, and after a conflict pauses and starts again. */
+/** One call of {@code transact}: runs the body, tries to commit it, and after a conflict runs it with reservations. */
 public final class TransactionRunner {
     /**
      * The pause after a conflict is random, up to the duration of the attempt times 2, 4, 8 and so on up to this factor.
@@ -25,18 +23,16 @@ public final class TransactionRunner {
     private static final long MIN_BACKOFF_NANOS = 1_000_000L;
     private static final long MAX_BACKOFF_NANOS = 500_000_000L;
 
-    /** After this many conflicts, a transaction reserves its registers, for four times the duration of its last attempt. */
-    private static final int CONFLICTS_BEFORE_RESERVING = 3;
-
-    private static final long MIN_RESERVATION_MILLIS = 100;
+    /** Reservations settle the first conflicts. Further ones suggest rivals that ignore them, such as older releases. */
+    private static final int CONFLICTS_WITHOUT_BACKOFF = 3;
 
     private final Platform platform;
     private final TransactionRequests requests;
     private int conflicts;
 
-    private TransactionRunner(RequestDispatcher dispatcher, long timeoutNanos) {
-        this.platform = dispatcher.platform();
-        this.requests = new TransactionRequests(dispatcher, timeoutNanos);
+    private TransactionRunner(Platform platform, TransactionRequests requests) {
+        this.platform = platform;
+        this.requests = requests;
     }
 
     /** Runs a transaction on the calling thread. It counts as one update in the request metrics, and its reads as gets. */
@@ -57,8 +53,9 @@ public final class TransactionRunner {
         }
         long startedAt = dispatcher.recorder().nanoTime();
         R result;
-        try (TransactionTurns turns = new TransactionTurns(dispatcher, timeoutNanos)) {
-            result = new TransactionRunner(dispatcher, timeoutNanos).runUntilCommitted(body, turns);
+        try (TransactionTurns turns = new TransactionTurns(dispatcher, timeoutNanos);
+                TransactionRequests requests = new TransactionRequests(dispatcher, timeoutNanos)) {
+            result = new TransactionRunner(dispatcher.platform(), requests).runUntilCommitted(body, turns);
         } catch (WhorlException e) {
             // Any other exception is the application's way to cancel a transaction.
             dispatcher.recorder().failed(RequestKind.UPDATE, e);
@@ -73,6 +70,7 @@ public final class TransactionRunner {
     private <R> R runUntilCommitted(Function<? super Transaction, ? extends R> body, TransactionTurns turns) {
         for (boolean isFirstRun = true; ; isFirstRun = false) {
             long startedAt = platform.nanoTime();
+            requests.onRun();
             BufferedTransaction transaction = new BufferedTransaction(requests);
             R result;
             try {
@@ -81,24 +79,21 @@ public final class TransactionRunner {
                 if (!transaction.isStale() && isJustified(thrown, transaction.end())) {
                     throw thrown;
                 }
-                backOff(platform.nanoTime() - startedAt);
+                onConflict(transaction.end(), platform.nanoTime() - startedAt);
                 continue;
             } finally {
                 transaction.end();
             }
             List<UsedRegister> used = transaction.end();
-            if (turns.awaitFor(used)) {
+            // A transaction with reservations must not wait for the turn of a younger one.
+            if (conflicts == 0 && turns.awaitFor(used)) {
                 requireTimeForAttempt();
                 continue;
             }
             if (!transaction.isStale() && requests.commit(used, conflicts > 0, !isFirstRun)) {
                 return result;
             }
-            long attemptNanos = platform.nanoTime() - startedAt;
-            backOff(attemptNanos);
-            if (conflicts >= CONFLICTS_BEFORE_RESERVING) {
-                requests.reserveFromNowOn(used, Math.max(MIN_RESERVATION_MILLIS, 4 * attemptNanos / 1_000_000));
-            }
+            onConflict(used, platform.nanoTime() - startedAt);
         }
     }
 
@@ -123,7 +118,7 @@ public final class TransactionRunner {
     }
 
     /** Gives up if another attempt would hardly fit, because a commit that meets the deadline has an unknown outcome. */
-    private void backOff(long attemptNanos) {
+    private void onConflict(List<UsedRegister> used, long attemptNanos) {
         conflicts++;
         long spareNanos = requests.remainingNanos() - Math.min(MAX_BACKOFF_NANOS, 2 * attemptNanos);
         if (spareNanos <= 0) {
@@ -132,14 +127,12 @@ public final class TransactionRunner {
                             + " met other changes of the registers, or a backup. Reduce the number of callers that change the same"
                             + " registers, make the body faster, or raise the timeout");
         }
-        Backoff backoff = Backoff.upToFactor(Math.max(MIN_BACKOFF_NANOS, attemptNanos), MAX_BACKOFF_FACTOR);
-        long limit = Math.min(MAX_BACKOFF_NANOS, backoff.delayAfter(conflicts));
-        try {
-            platform.sleep(1 + platform.random().nextLong(Math.min(limit, spareNanos)));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new RequestInterruptedException(
-                    Outcome.NOT_APPLIED, "transact: the calling thread was interrupted between two attempts");
+
+        requests.onConflict(used, attemptNanos);
+        if (conflicts > CONFLICTS_WITHOUT_BACKOFF) {
+            Backoff backoff = Backoff.upToFactor(Math.max(MIN_BACKOFF_NANOS, attemptNanos), MAX_BACKOFF_FACTOR);
+            long limit = Math.min(MAX_BACKOFF_NANOS, backoff.delayAfter(conflicts - CONFLICTS_WITHOUT_BACKOFF));
+            requests.pause(1 + platform.random().nextLong(Math.min(limit, spareNanos)));
         }
     }
 }

@@ -45,6 +45,7 @@ public final class RequestDispatcher {
     private final Set<Runnable> stopListeners;
     private final Set<UnawaitedCallback<?>> pending;
     private final Set<Thread> threadsInTransaction;
+    private final TransactionAdmission transactions;
     private final UpdateQueues updates;
     private final BulkThrottle bulkThrottle;
     private volatile boolean crashed;
@@ -75,6 +76,7 @@ public final class RequestDispatcher {
         this.stopListeners = platform.newConcurrentSet();
         this.pending = platform.newConcurrentSet();
         this.threadsInTransaction = platform.newConcurrentSet();
+        this.transactions = new TransactionAdmission(platform);
         this.updates = new UpdateQueues(this);
         this.bulkThrottle = new BulkThrottle(platform);
     }
@@ -101,6 +103,11 @@ public final class RequestDispatcher {
     /** Returns the threads that are in a call of {@code transact}. Each adds and removes itself. */
     public Set<Thread> threadsInTransaction() {
         return threadsInTransaction;
+    }
+
+    /** Returns the admission control for whole transactions. */
+    public TransactionAdmission transactions() {
+        return transactions;
     }
 
     public Gateway node() {

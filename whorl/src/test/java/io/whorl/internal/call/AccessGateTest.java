@@ -99,7 +99,7 @@ class AccessGateTest {
                         REQUEST_OPTIONS),
                 new RegisterScanCall(1, 0, new RegisterRange(KEY, KEY, 1, true), REQUEST_OPTIONS),
                 new DataCall.CommitCall(
-                        1, List.of(new TransactionEntry(1, 0, KEY, null, true, KEY, 0)), false, REQUEST_OPTIONS),
+                        1, List.of(new TransactionEntry(1, 0, KEY, null, true, KEY, 0)), false, REQUEST_OPTIONS, 0),
                 new DataCall.CandidateCall(1, null, List.of(0), CandidateRange.probe(), REQUEST_OPTIONS, false),
                 new DataCall.CreateIndexCall(1, IndexField.text("/a")),
                 new DataCall.DropIndexCall(1, 2),
@@ -197,7 +197,8 @@ class AccessGateTest {
                         new TransactionEntry(1, 0, KEY, null, true, KEY, 0),
                         new TransactionEntry(2, 0, KEY, new ObservedVersion(1, false), false, null, 0)),
                 false,
-                REQUEST_OPTIONS);
+                REQUEST_OPTIONS,
+                0);
         String readOrders = "spiffe://shop/report read orders";
         String writeOrders = "spiffe://shop/report write orders";
         String readPrices = "spiffe://shop/report read prices";

@@ -10,6 +10,7 @@ import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.codec.ClusterStateCodec;
@@ -29,8 +30,12 @@ class OlderClientsTest {
             .build();
 
     private static ClusterState state(BucketOptions options, int level) {
+        return state(new BucketDefinition(1, "pages", options), level);
+    }
+
+    private static ClusterState state(BucketDefinition bucket, int level) {
         Member member = new Member(new NodeId(1), new Address("a", 1), "", 1, Member.MembershipStatus.ACTIVE);
-        List<BucketDefinition> buckets = List.of(new BucketDefinition(1, "pages", options));
+        List<BucketDefinition> buckets = List.of(bucket);
         ClusterState first = ClusterState.bootstrap(new ClusterId(1), "shop", List.of(member), 8, buckets);
         return new ClusterState(
                 first.id(),
@@ -60,6 +65,17 @@ class OlderClientsTest {
     void a_client_of_level_7_gets_all_bucket_options_from_a_cluster_of_level_8() {
         assertThat(OlderClients.translateResult(state(LIMITED, ClusterLevel.TRANSACTIONS), ClusterLevel.CHANGES))
                 .isEqualTo(state(LIMITED, ClusterLevel.CHANGES));
+    }
+
+    @Test
+    void a_client_of_level_8_finds_the_gate_for_its_backups_in_a_cluster_of_level_9() {
+        BucketDefinition records = new BucketDefinition(
+                1,
+                TransactionBucket.NAME,
+                BucketOptions.builder().linearizable().build());
+
+        assertThat(OlderClients.translateResult(state(records, ClusterLevel.SPARE_GATES), ClusterLevel.TRANSACTIONS))
+                .isEqualTo(state(records, ClusterLevel.TRANSACTIONS));
     }
 
     @Test

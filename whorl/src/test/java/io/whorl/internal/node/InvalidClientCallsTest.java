@@ -203,7 +203,7 @@ class InvalidClientCallsTest {
     }
 
     private static CommitCall commit(long bucket, TransactionEntry... entries) {
-        return new CommitCall(bucket, List.of(entries), false, OPTIONS);
+        return new CommitCall(bucket, List.of(entries), false, OPTIONS, 0);
     }
 
     private static TransactionEntry write(long bucket, byte[] key) {

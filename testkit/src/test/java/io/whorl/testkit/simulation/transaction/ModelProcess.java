@@ -33,6 +33,8 @@ final class ModelProcess implements TransactionContext {
     static final long RECORD_BUCKET = 2;
     static final RegisterAddress GATE = RegisterAddress.of(RECORD_BUCKET, TransactionBucket.gateKey());
 
+    static final RegisterAddress SPARE_GATE = RegisterAddress.of(RECORD_BUCKET, TransactionBucket.spareGateKey(0));
+
     private static final RegisterAge VERY_OLD = new RegisterAge(Long.MAX_VALUE, Long.MAX_VALUE);
 
     enum StepType {
@@ -70,6 +72,9 @@ final class ModelProcess implements TransactionContext {
 
     /** True while this process coordinates a commit, during which it may die and its swaps may time out. */
     boolean fallible;
+
+    /** False if this process cannot reach the gate. */
+    boolean reachesGate = true;
 
     /** The registers whose next read is answered at once, which leaves out interleavings that show nothing new. */
     final Map<RegisterAddress, RegisterResult> shortcuts = new HashMap<>();
@@ -148,11 +153,27 @@ final class ModelProcess implements TransactionContext {
             RegisterAddress register,
             ObservedVersion expected,
             SwapContent content,
+            long priority,
             long deadlineNanos,
             Consumer<StepReply> reply) {
         String value = content.value() == null ? null : new String(content.value(), StandardCharsets.ISO_8859_1);
         ModelCell cell = new ModelCell(0, value, content.attributes().intent());
         send(new ModelStep(fallible ? StepType.FALLIBLE_SWAP : StepType.SWAP, register, expected, cell), reply);
+    }
+
+    @Override
+    public boolean isAvailable(RegisterAddress register) {
+        return reachesGate || !register.equals(GATE);
+    }
+
+    @Override
+    public boolean hasSpareGates() {
+        return true;
+    }
+
+    @Override
+    public long roundTripNanos() {
+        return 0;
     }
 
     @Override

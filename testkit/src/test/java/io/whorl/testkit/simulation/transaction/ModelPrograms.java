@@ -11,6 +11,7 @@ import io.whorl.core.transaction.CommitResult;
 import io.whorl.core.transaction.IntentResolver;
 import io.whorl.core.transaction.ObservedVersion;
 import io.whorl.core.transaction.RegisterAddress;
+import io.whorl.core.transaction.SpareGates;
 import io.whorl.core.transaction.StepReply;
 import io.whorl.core.transaction.SwapContent;
 import io.whorl.core.transaction.TransactionContext.ReadMode;
@@ -42,7 +43,9 @@ final class ModelPrograms {
         /** Prepares in key order, in a scenario without a backup. */
         RETRY,
         /** Prepares in parallel, and reads the gate. */
-        GATED
+        GATED,
+        /** Prepares in parallel, and reads a spare gate. */
+        SPARE_GATED
     }
 
     private ModelPrograms() {}
@@ -80,6 +83,7 @@ final class ModelPrograms {
             process.shortcuts.put(ModelProcess.GATE, NEVER_WRITTEN);
         }
         process.fallible = true;
+        process.reachesGate = mode != CommitMode.SPARE_GATED;
         process.report(new ModelCall(false, values(read), writes));
         Callback<CommitResult> callback = new Callback<>() {
             @Override
@@ -95,7 +99,13 @@ final class ModelPrograms {
             }
         };
         new TransactionCoordinator(
-                        process, ModelProcess.RECORD_BUCKET, entries, mode == CommitMode.RETRY, NO_DEADLINE, callback)
+                        process,
+                        ModelProcess.RECORD_BUCKET,
+                        entries,
+                        mode == CommitMode.RETRY,
+                        0,
+                        NO_DEADLINE,
+                        callback)
                 .begin(oldValues);
         if (mode != CommitMode.GATED) {
             process.shortcuts.put(ModelProcess.GATE, NEVER_WRITTEN);
@@ -173,6 +183,41 @@ final class ModelPrograms {
                                         }
                                     })));
         };
+    }
+
+    /** Like {@link #backup}, through a member that closes the spare gate. An earlier backup has left that closed. */
+    static Consumer<ModelProcess> backupWithSpareGate(String keys) {
+        return process -> {
+            process.beginCall();
+            Consumer<ObservedVersion> readAndOpen = closed -> readAll(
+                    process,
+                    keys,
+                    read -> process.swap(ModelProcess.GATE, closed, SwapContent.ABSENT, NO_DEADLINE, opened -> {
+                        if (opened.result().applied()) {
+                            process.report(new ModelCall(true, values(read), Map.of()));
+                        }
+                        spareGate(process).open();
+                    }));
+            Consumer<StepReply> closeSpare = reply -> {
+                ObservedVersion closed = ObservedVersion.of(reply.result());
+                spareGate(process).close(closed, NO_DEADLINE, failure -> readAndOpen.accept(closed));
+            };
+            ObservedVersion open = ObservedVersion.of(NEVER_WRITTEN);
+            process.swap(
+                    ModelProcess.SPARE_GATE,
+                    open,
+                    content("earlier"),
+                    NO_DEADLINE,
+                    earlier -> process.swap(ModelProcess.GATE, open, content("closed"), NO_DEADLINE, closeSpare));
+        };
+    }
+
+    static Consumer<ModelProcess> spareGateOpener() {
+        return process -> spareGate(process).open();
+    }
+
+    private static SpareGates spareGate(ModelProcess process) {
+        return new SpareGates(process, ModelProcess.GATE, List.of(ModelProcess.SPARE_GATE));
     }
 
     static Consumer<ModelProcess> gateExpiry() {

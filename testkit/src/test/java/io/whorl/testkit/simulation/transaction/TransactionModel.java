@@ -81,6 +81,7 @@ final class TransactionModel {
             addresses.add(ModelProcess.recordOf(i));
         }
         addresses.add(ModelProcess.GATE);
+        addresses.add(ModelProcess.SPARE_GATE);
         cells.addAll(Collections.nCopies(addresses.size() - cells.size(), ModelCell.EMPTY));
         visit("start", new ModelState(cells, processes, Set.of(), Map.of(), maxFaults));
         if (!hasCommitted) {

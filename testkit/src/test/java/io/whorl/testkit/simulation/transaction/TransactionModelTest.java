@@ -89,6 +89,15 @@ class TransactionModelTest {
                         transaction("xy", Map.of("x", "A", "y", "A"), GATED),
                         backup("xy"),
                         gateExpiry(),
+                        lateSweeper(0))),
+        BACKUP_AND_A_SPARE_GATE(
+                Map.of("x", "0", "y", ABSENT),
+                0,
+                List.of(
+                        transaction("xy", Map.of("x", "A", "y", "A"), ModelPrograms.CommitMode.SPARE_GATED),
+                        ModelPrograms.backupWithSpareGate("xy"),
+                        ModelPrograms.spareGateOpener(),
+                        gateExpiry(),
                         lateSweeper(0)));
 
         private final Map<String, String> initial;
@@ -129,6 +138,7 @@ class TransactionModelTest {
         "RECORD_REMOVED_FIRST, READ_ONLY_AND_A_TRANSFER, " + NO_ORDER,
         "LATE_INTENT_UNFENCED, FAULTS_AND_A_SWEEPER, " + LEFTOVER,
         "READ_THROUGH_PENDING, PLAIN_WRITE_TO_A_READ_REGISTER, " + NO_ORDER,
+        "GATE_READ_BEFORE_INTENTS, BACKUP_AND_A_SPARE_GATE, " + NO_ORDER,
         "GATE_READ_BEFORE_INTENTS, BACKUP, " + NO_ORDER
     })
     void the_model_catches_a_planted_bug(PlantedBug bug, ModelScenario scenario, String violation) {

@@ -36,7 +36,10 @@ public final class TransactionLeftovers {
                     world.kernel(), host.process(), host.disk(), (writer, batch) -> {}, world.random("leftovers"));
             for (ReplicaId id : StoredRegisters.all(storage)) {
                 new StoredRegisters(storage, id).forEachAfter(new byte[0], (key, record) -> {
-                    if (id.bucket() == recordBucket && !record.isRemoved() && !TransactionBucket.isGate(key)) {
+                    if (id.bucket() == recordBucket
+                            && !record.isRemoved()
+                            && !TransactionBucket.isGate(key)
+                            && !TransactionBucket.isSpareGate(key)) {
                         leftovers.add("a transaction record on " + host + " in " + id + ": " + record);
                     }
                     newest.merge(

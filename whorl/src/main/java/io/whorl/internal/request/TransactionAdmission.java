@@ -1,0 +1,115 @@
+package io.whorl.internal.request;
+
+import io.whorl.internal.platform.Platform;
+import java.util.LinkedHashSet;
+import java.util.Set;
+
+/**
+ * Admits the transactions of a node or client as a whole. The lanes admit single requests. Under overload, all transactions
+ * would therefore advance together, and reach their deadlines together with their work nearly done.
+ *
+ * <p>A transaction waits before its first request, in order of arrival, while too many others have a request in flight. It
+ * never waits here again. A transaction that runs its body, or waits for a rival or a backup, causes no load and does not
+ * count. Each slow commit lowers the limit by one, and each fast one raises it while transactions wait. Thread-safe.
+ */
+public final class TransactionAdmission {
+    private static final int MIN_LIMIT = 8;
+    private static final int INITIAL_LIMIT = 16;
+
+    /** A distant cluster needs more transactions in flight: a burst begins with one more for each such time of a commit. */
+    private static final long NANOS_PER_INITIAL_TRANSACTION = 20_000_000L;
+
+    /** A commit should take at most this long, which is half of the time after which a rival may abort it. */
+    private static final long MAX_TARGET_NANOS = 500_000_000L;
+
+    /** A commit should also take at most its transaction's timeout divided by this number. */
+    private static final int TARGET_DIVISOR = 8;
+
+    private final Platform platform;
+    private final Set<Thread> waiting = new LinkedHashSet<>();
+    private int limit = INITIAL_LIMIT;
+    private int active;
+
+    /** The mean duration of recent commits under little load. Admitting fewer transactions cannot shorten it. */
+    private long unloadedNanos;
+
+    TransactionAdmission(Platform platform) {
+        this.platform = platform;
+    }
+
+    /**
+     * Waits until a new transaction may send its first request, and then counts that like {@link #enter}.
+     *
+     * @return false if the time has run out, or the thread is interrupted
+     */
+    public boolean admit(long maxWaitNanos) {
+        Thread caller = Thread.currentThread();
+        synchronized (this) {
+            if (active < limit) {
+                active++;
+                return true;
+            }
+            waiting.add(caller);
+        }
+        long deadline = platform.nanoTime() + maxWaitNanos;
+        while (true) {
+            long remaining = deadline - platform.nanoTime();
+            synchronized (this) {
+                if (!waiting.contains(caller)) {
+                    return true;
+                }
+                if (remaining <= 0 || caller.isInterrupted()) {
+                    waiting.remove(caller);
+                    return false;
+                }
+            }
+            platform.parkNanos(this, remaining);
+        }
+    }
+
+    /** Counts a further request of an admitted transaction, until {@link #leave}. */
+    public synchronized void enter() {
+        active++;
+    }
+
+    /** Records the end of a request. */
+    public synchronized void leave() {
+        active--;
+        admitWaiting();
+    }
+
+    /** Returns true if so few transactions are active that they cannot be what makes a commit slow. */
+    public synchronized boolean isUnloaded() {
+        return active <= MIN_LIMIT;
+    }
+
+    /**
+     * Adapts the limit to the duration of a commit.
+     *
+     * @param isBaseline true if the commit had a coordinator, and began while this node or client was {@link #isUnloaded}
+     */
+    public synchronized void onCommit(long nanos, long timeoutNanos, boolean isBaseline) {
+        if (isBaseline && isUnloaded()) {
+            unloadedNanos = unloadedNanos == 0 ? nanos : (unloadedNanos + nanos) / 2;
+            if (waiting.isEmpty()) {
+                limit = INITIAL_LIMIT + (int) (unloadedNanos / NANOS_PER_INITIAL_TRANSACTION);
+            }
+        }
+        long target = Math.max(2 * unloadedNanos, Math.min(MAX_TARGET_NANOS, timeoutNanos / TARGET_DIVISOR));
+        if (nanos > target && 2 * active >= limit) {
+            limit = Math.max(MIN_LIMIT, limit - 1);
+        } else if (nanos <= target && !waiting.isEmpty()) {
+            limit++;
+            admitWaiting();
+        }
+    }
+
+    private void admitWaiting() {
+        while (active < limit && !waiting.isEmpty()) {
+            Thread next = waiting.iterator().next();
+            waiting.remove(next);
+            active++;
+            platform.unpark(next);
+        }
+    }
+}
