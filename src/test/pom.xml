@@ -148,8 +148,11 @@
             <configuration>
               <skip>false</skip>
               <testIncludes>
-                <include>io/whorl/scenarios/*.java</include>
+                <include>**/scenarios/*.java</include>
               </testIncludes>
+              <testExcludes>
+                <exclude>**/*Test.java</exclude>
+              </testExcludes>
             </configuration>
           </execution>
         </executions>

@@ -1,4 +1,4 @@
-package io.whorl.testkit.simulation.product.scenarios;
+package io.whorl.testkit.simulation.product;
 
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.ring.BucketDefinition;
@@ -8,8 +8,6 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.StoredRegisters;
 import io.whorl.core.transaction.RegisterAddress;
-import io.whorl.testkit.simulation.product.SimulatedCluster;
-import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SimulatedStorage;
 import java.util.ArrayList;

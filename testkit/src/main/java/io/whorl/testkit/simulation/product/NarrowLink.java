@@ -1,7 +1,6 @@
-package io.whorl.testkit.simulation.product.scenarios;
+package io.whorl.testkit.simulation.product;
 
 import io.whorl.testkit.simulation.Checker;
-import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.world.Bottleneck;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.SimulatedHost;

@@ -6,6 +6,7 @@ import io.whorl.testkit.simulation.product.Callers;
 import io.whorl.testkit.simulation.product.Callers.Placement;
 import io.whorl.testkit.simulation.product.Scenario;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.TransactionLeftovers;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.product.scenarios.TransactionRound.TransactionBuckets;
 import io.whorl.testkit.simulation.world.SimulatedHost;

@@ -10,6 +10,7 @@ import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.FaultClass;
+import io.whorl.testkit.simulation.product.NarrowLink;
 import io.whorl.testkit.simulation.product.Scenario;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
