@@ -94,7 +94,7 @@ public final class FailureDetectorHost {
         inOtherZones.removeIf(member -> zone.isEmpty()
                 || state.zoneOf(member).isEmpty()
                 || state.zoneOf(member).equals(zone));
-        table.distances().setMembersInOtherZones(inOtherZones);
+        table.distances().setMembersInOtherZones(inOtherZones, state::zoneOf);
         for (NodeId member : inOtherZones) {
             if (detector.snapshot(member)
                     .filter(known -> known.connected() && known.roundTripNanos() < 0)

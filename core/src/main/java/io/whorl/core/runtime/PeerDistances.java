@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Tells the members in other regions from those in other availability zones of this region, by the round-trip times of
@@ -20,12 +21,14 @@ public final class PeerDistances {
     private static final int SAMPLES = 3;
 
     private final Map<NodeId, Deque<Long>> samples = new TreeMap<>();
+    private Function<NodeId, String> zoneOf;
 
     /** Never modified once it is published. */
     private volatile Map<NodeId, Long> distant = Collections.emptyMap();
 
     /** Sets the members in other zones. No other member is ever distant. */
-    public void setMembersInOtherZones(Set<NodeId> members) {
+    public void setMembersInOtherZones(Set<NodeId> members, Function<NodeId, String> zones) {
+        zoneOf = zones;
         samples.keySet().retainAll(members);
         members.forEach(member -> samples.putIfAbsent(member, new ArrayDeque<>()));
         publish();
@@ -45,13 +48,26 @@ public final class PeerDistances {
 
     private void publish() {
         Map<NodeId, Long> current = new TreeMap<>();
+        Map<String, Deque<Long>> fastest = new TreeMap<>();
         samples.forEach((member, latest) -> {
-            long nanos = latest.isEmpty() ? 0 : Collections.min(latest);
+            if (!latest.isEmpty()) {
+                fastest.merge(
+                        zoneOf.apply(member), latest, (one, other) -> one.getLast() <= other.getLast() ? one : other);
+            }
+        });
+        samples.forEach((member, latest) -> {
+            long nanos = latest.isEmpty() ? 0 : distanceOf(latest, fastest.get(zoneOf.apply(member)));
             if (nanos >= MIN_DISTANT_NANOS) {
                 current.put(member, nanos);
             }
         });
         distant = current;
+    }
+
+    /** A member that takes much longer than another one of its zone is sick, and no farther away than that one. */
+    private static long distanceOf(Deque<Long> own, Deque<Long> fastestOfZone) {
+        long nanos = Collections.min(own);
+        return nanos > 2 * fastestOfZone.getLast() ? Collections.min(fastestOfZone) : nanos;
     }
 
     /** Returns the round-trip time to a distant member, and 0 for any other node. */

@@ -21,7 +21,7 @@ class PeerDistancesTest {
 
     @Test
     void a_member_is_distant_only_if_it_is_in_another_zone_and_three_probes_in_a_row_were_slow() {
-        distances.setMembersInOtherZones(Set.of(OTHER_ZONE));
+        distances.setMembersInOtherZones(Set.of(OTHER_ZONE), member -> "b");
         measure(SAME_ZONE, 80, 80, 80);
         measure(OTHER_ZONE, 1, 80, 90);
         assertThat(distances.isAnyDistant()).isFalse();
@@ -33,12 +33,26 @@ class PeerDistancesTest {
     }
 
     @Test
+    void a_slow_member_is_no_farther_away_than_the_rest_of_its_zone() {
+        NodeId slow = new NodeId(3);
+        NodeId far = new NodeId(4);
+        distances.setMembersInOtherZones(Set.of(OTHER_ZONE, slow, far), member -> member.equals(far) ? "c" : "b");
+        measure(OTHER_ZONE, 1, 1, 9);
+        measure(slow, 300, 300, 300);
+        measure(far, 300, 300, 300);
+        assertThat(distances.distantMembers()).containsExactly(far);
+
+        measure(OTHER_ZONE, 80, 80, 80);
+        assertThat(distances.distanceNanos(slow)).isEqualTo(80 * MILLISECOND);
+    }
+
+    @Test
     void a_former_member_is_forgotten() {
-        distances.setMembersInOtherZones(Set.of(OTHER_ZONE));
+        distances.setMembersInOtherZones(Set.of(OTHER_ZONE), member -> "b");
         measure(OTHER_ZONE, 80);
         assertThat(distances.maxDistanceNanos()).isEqualTo(80 * MILLISECOND);
 
-        distances.setMembersInOtherZones(Set.of());
+        distances.setMembersInOtherZones(Set.of(), member -> "b");
 
         assertThat(distances.maxDistanceNanos()).isZero();
     }

@@ -57,6 +57,7 @@ public final class ZoneRelay implements Callback<WriteResult> {
             boolean isEligible = peers.isDistant(node)
                     && shard.isReachable(node)
                     && !peers.isUncertain(node)
+                    && !peers.monitor().isAvoided(node, params.replicaId().partition())
                     && peers.supportsCrossZoneWrites(node)
                     && readersNear(shard, params, node) + near / 2 + 1 >= readQuorum;
             if (isEligible && (nearest == null || peers.distanceNanos(node) < peers.distanceNanos(nearest))) {
