@@ -265,6 +265,8 @@ public enum PlantedBug {
     TOUCH_IS_NEWER,
     /** A write is forwarded to a replica node that is suspected or has been quiet, without checking that it answers. */
     FORWARDED_UNCHECKED,
+    /** A node that its peers find slow keeps coordinating updates and writing registers. */
+    SLOW_NODE_KEEPS_ROLES,
     /** The timeout of a forwarded write or a client's call starts when it arrives. */
     TIMEOUT_FROM_ARRIVAL,
     /** A lost partition is not reported while a node still has a former replica of it. */

@@ -6,6 +6,7 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.OrderMessage.Claim;
+import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
@@ -23,6 +24,9 @@ import java.util.function.Consumer;
 public final class CoordinatorRoles {
     /** For this long after a change of connections or slots, a node may have a role without a grant from this node. */
     private static final long TRANSITION_NANOS = 2_000_000_000L;
+
+    /** Limits the claims with which a lane burdens a slow peer after one announcement. */
+    private static final int MAX_TAKEOVERS = 128;
 
     private final ShardContext shard;
     private final Map<OrderScope, CoordinatorRole> roles = new LinkedHashMap<>();
@@ -138,9 +142,53 @@ public final class CoordinatorRoles {
     public boolean mayBeWith(NodeId peer, RequestParameters params) {
         List<NodeId> candidates = params.keySlots(shard).updateCoordinators();
         CoordinatorRole role = roles.isEmpty() ? null : roles.get(OrderScope.of(params));
+        if (role != null && isReplaceable(peer, params) && role.hasStopped(peer)) {
+            return isInTransition(params, candidates);
+        }
         return (isFirstServing(peer, candidates) && (role != null || mayLeadUnannounced(peer)))
                 || (role != null && role.mayBeWith(peer))
                 || isInTransition(params, candidates);
+    }
+
+    /**
+     * Returns true if a grant of the peer would free the write from waiting for it. A grant covers no local updates, and the peer
+     * passes over a node that is closing.
+     */
+    private boolean isReplaceable(NodeId peer, RequestParameters write) {
+        return shard.peers().isDemoted(peer)
+                && !isResigning
+                && !write.isLocal()
+                && !roles.containsKey(new OrderScope(write.replicaId(), true));
+    }
+
+    /**
+     * Called at each announcement of a peer's demotion. Claims the roles that the peer may have, so that this node's deletes
+     * need not wait for it. The deletes of counters wait for every replica node anyway.
+     */
+    public void onDemoted(NodeId peer) {
+        int claims = 0;
+        for (OrderScope scope : List.copyOf(roles.keySet())) {
+            BucketDefinition bucket =
+                    shard.state().bucket(scope.replica().bucket()).orElse(null);
+            if (bucket != null && needsTakeover(scope, bucket, peer) && claims++ < MAX_TAKEOVERS) {
+                roles.get(scope).takeOver(bucket);
+            }
+        }
+    }
+
+    private boolean needsTakeover(OrderScope scope, BucketDefinition bucket, NodeId peer) {
+        CoordinatorRole role = roles.get(scope);
+        if (isResigning
+                || scope.local()
+                || bucket.options().counters()
+                || role.hasStopped(peer)
+                || role.isTakingOver()) {
+            return false;
+        }
+        List<NodeId> candidates = shard.slots(scope.replica(), bucket).updateCoordinators();
+        return candidates.contains(shard.self())
+                && candidates.contains(peer)
+                && (isFirstServing(peer, candidates) || role.mayBeWith(peer));
     }
 
     /**
@@ -153,10 +201,12 @@ public final class CoordinatorRoles {
                 || !shard.zone().isEmpty();
     }
 
+    /** Both a demoted node and the one that takes its place count as first. */
     private boolean isFirstServing(NodeId peer, List<NodeId> candidates) {
         for (int i = 0; i < candidates.size(); i++) {
             NodeId node = candidates.get(i);
-            if (node.equals(shard.self()) || shard.peers().mayBeServing(node)) {
+            boolean isServing = node.equals(shard.self()) || shard.peers().mayBeServing(node);
+            if (isServing && (node.equals(peer) || !shard.peers().isDemoted(node))) {
                 return node.equals(peer);
             }
         }
@@ -185,7 +235,7 @@ public final class CoordinatorRoles {
                         shard.now(), Math.max(shard.epoch(), shard.peers().handshakeEpoch(peer))));
         roles.forEach((scope, role) -> {
             if (scope.peers(shard).contains(peer)) {
-                role.revoke();
+                role.onArrived(peer);
             }
         });
     }

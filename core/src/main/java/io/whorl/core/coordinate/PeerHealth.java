@@ -39,7 +39,17 @@ public final class PeerHealth {
 
     /** Returns true if the next replica node should coordinate updates, or write registers, in place of the peer. */
     public boolean isUnfitToLead(NodeId peer) {
+        return isStalling(peer) || isDemoted(peer);
+    }
+
+    /** Returns true if the peer is suspected, or is or was just silent. */
+    public boolean isStalling(NodeId peer) {
         return monitor.isStalling(peer) || network.isSuspected(peer);
+    }
+
+    /** See {@link PeerNetwork#isDemoted}. */
+    public boolean isDemoted(NodeId node) {
+        return network.isDemoted(node);
     }
 
     /**

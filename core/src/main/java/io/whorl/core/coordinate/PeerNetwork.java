@@ -32,6 +32,9 @@ public interface PeerNetwork {
     /** Returns true if the node is suspected, or does not respond to this node's probes. */
     boolean isSuspected(NodeId node);
 
+    /** Returns true if the node, which may be this one, has announced that it is too slow to lead updates and registers. */
+    boolean isDemoted(NodeId node);
+
     /** Returns true if no message of any kind has arrived from that node within the last {@code nanos}. */
     boolean isQuiet(NodeId node, long nanos);
 

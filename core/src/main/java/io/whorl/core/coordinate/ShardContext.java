@@ -64,7 +64,7 @@ public final class ShardContext implements ReplicaContext {
     private final PeerHealth peers;
     private final ReplicationLagThrottle lagThrottle;
     private final BiConsumer<NodeId, ReplicaId> onMissedWrite;
-    private final ReachabilityChecks checks = new ReachabilityChecks(this);
+    private final HeldForwards heldForwards = new HeldForwards(this);
     private final QueryQueue queries;
     private final List<NodeId> selfOnly;
     private final SiblingThrottle siblingThrottle = new SiblingThrottle();
@@ -345,8 +345,8 @@ public final class ShardContext implements ReplicaContext {
     }
 
     /** Returns the checks that precede a forward to a quiet node. */
-    public ReachabilityChecks checks() {
-        return checks;
+    public HeldForwards heldForwards() {
+        return heldForwards;
     }
 
     /** Notifies anti-entropy that the peer has not acknowledged a write of the replica. */

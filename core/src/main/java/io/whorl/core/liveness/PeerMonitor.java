@@ -29,6 +29,7 @@ import org.slf4j.LoggerFactory;
  *     the peer sends anything               → overdue
  * sick       new requests avoid the peer, and probes keep sampling it
  *     its {@link Setback} ends              → healthy, partition by partition
+ * cold       a peer that connects while others serve requests is treated as sick, and a late request prolongs that
  * </pre>
  *
  * <p>A request is late by the latency of the <em>best other</em> peer, so a peer cannot excuse itself by being slow all the
@@ -45,6 +46,9 @@ public final class PeerMonitor {
     /** An overdue peer is silent once it has sent nothing for this long, plus its round trip. */
     public static final long SILENCE_NANOS = 700_000_000L;
 
+    /** A {@link #check} fails after this time even if the peer is not silent. */
+    public static final long MAX_CHECK_NANOS = 1_000_000_000L;
+
     /** No request is late any sooner. */
     static final long MIN_LATE_NANOS = 25_000_000L;
 
@@ -54,6 +58,16 @@ public final class PeerMonitor {
 
     /** After this share of its timeout, a read is hedged whatever the budget. */
     private static final int FAILOVER_DIVISOR = 8;
+
+    /** With longer gaps between requests, a cold peer would not warm up by waiting. */
+    private static final long MAX_UNUSED_NANOS = 200_000_000L;
+
+    /** The state of a {@link #check}. */
+    public enum PeerCheckResult {
+        PENDING,
+        ANSWERED,
+        UNANSWERED
+    }
 
     /** How the monitor reaches its peers. */
     public interface PeerProber {
@@ -80,6 +94,7 @@ public final class PeerMonitor {
 
     private final Lane lane;
     private final PeerProber prober;
+    private final PeerChecks checks = new PeerChecks();
     private final HedgeBudget hedges = new HedgeBudget();
     private final AtomicBoolean isTicking = new AtomicBoolean();
 
@@ -87,18 +102,23 @@ public final class PeerMonitor {
     private final AtomicReference<Map<NodeId, WatchedPeer>> peers = new AtomicReference<>(Collections.emptyMap());
 
     private volatile boolean hasNewRequests;
+    private volatile long usedAt;
 
     /** @param lane runs the ticks */
     public PeerMonitor(Lane lane, PeerProber prober) {
         this.lane = lane;
         this.prober = prober;
+        this.usedAt = lane.nanoTime() - MAX_UNUSED_NANOS;
     }
 
     // ---- what the monitor is fed
 
-    /** Begins to watch a peer, which counts as healthy. */
+    /** Begins to watch a peer. It counts as cold if other peers are already serving requests, and otherwise as healthy. */
     public void onConnected(NodeId peer) {
-        changePeers(copy -> copy.put(peer, new WatchedPeer(peer, lane.nanoTime())));
+        long now = lane.nanoTime();
+        boolean isCold = now - usedAt < MAX_UNUSED_NANOS
+                && peers.get().values().stream().anyMatch(other -> other.isEstablished(now));
+        changePeers(copy -> copy.put(peer, new WatchedPeer(peer, now, isCold)));
     }
 
     /** Forgets a peer. */
@@ -135,7 +155,10 @@ public final class PeerMonitor {
     public void onResponse(NodeId peer, long number, long now) {
         WatchedPeer watched = peers.get().get(peer);
         if (watched != null && watched.onResponse(number, now)) {
-            lane.execute(() -> watched.onProbeAnswered(number, now));
+            lane.execute(() -> {
+                watched.onProbeAnswered(number, now);
+                checks.onAnswered(peer);
+            });
         }
     }
 
@@ -145,6 +168,23 @@ public final class PeerMonitor {
         if (watched != null) {
             watched.onActivity();
         }
+    }
+
+    /**
+     * Probes a peer now.
+     *
+     * @param listener called on the monitor's lane with {@code PENDING} at each tick, and finally with another result
+     */
+    public void check(NodeId peer, int partition, Consumer<PeerCheckResult> listener) {
+        lane.execute(() -> {
+            checks.add(peer, listener);
+            WatchedPeer watched = peers.get().get(peer);
+            if (watched != null) {
+                watched.aimNextProbeAt(partition);
+                probe(watched, lane.nanoTime());
+            }
+            scheduleTick();
+        });
     }
 
     // ---- ticks
@@ -161,28 +201,31 @@ public final class PeerMonitor {
         boolean isInUse = hasNewRequests;
         hasNewRequests = false;
         long now = lane.nanoTime();
+        usedAt = isInUse ? now : usedAt;
         long ranNanos = now - scheduledAt > 2 * TICK_NANOS ? TICK_NANOS : now - scheduledAt;
         Collection<WatchedPeer> all = peers.get().values();
         WatchedPeer best = fastestExcept(all, null);
         WatchedPeer secondBest = fastestExcept(all, best);
-        boolean hasFallenSilent = false;
+        boolean probesAll = false;
         for (WatchedPeer peer : all) {
             WatchedPeer alternative = peer == best ? secondBest : best;
             boolean wasSilent = peer.isSilent();
             peer.setLateness(lateNanos(peer, alternative), alternative != null);
+            peer.compareWith(all);
             if (peer.advance(now, ranNanos, isInUse)) {
+                probesAll |= !peer.isProbed() && peer.needsComparison();
                 probe(peer, now);
             }
             if (peer.isSilent() && !wasSilent) {
                 LOG.info(
                         "Node {} has stopped answering requests, and is passed over until it answers again", peer.id());
-                hasFallenSilent = true;
+                probesAll = true;
             }
         }
         for (WatchedPeer peer : all) {
             // A network partition may have cut off the others too. If not, their responses show that the fault is the
             // peer's.
-            if ((hasFallenSilent || (best == null && isAnyOverdue(all))) && !peer.isProbed()) {
+            if ((probesAll || (best == null && isAnyOverdue(all))) && !peer.isProbed()) {
                 probe(peer, now);
             }
             if (peer.isOverdue()) {
@@ -191,6 +234,9 @@ public final class PeerMonitor {
             if (peer.isProbed() || !peer.isUnwatched()) {
                 scheduleTick();
             }
+        }
+        if (checks.advance(peers.get(), ranNanos)) {
+            scheduleTick();
         }
     }
 
@@ -259,6 +305,12 @@ public final class PeerMonitor {
     public boolean isStalling(NodeId peer) {
         WatchedPeer watched = peers.get().get(peer);
         return watched != null && (watched.isSilent() || (watched.hasSetback() && watched.hasStalled(lane.nanoTime())));
+    }
+
+    /** Returns true if a near peer has answered several probes in a row far more slowly than the other peers do. */
+    public boolean isSlow(NodeId peer) {
+        WatchedPeer watched = peers.get().get(peer);
+        return watched != null && watched.isSlow(lane.nanoTime()) && prober.distanceNanos(peer) == 0;
     }
 
     /** Returns true if requests for the partition should prefer another node. */

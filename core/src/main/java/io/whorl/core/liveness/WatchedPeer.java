@@ -1,6 +1,7 @@
 package io.whorl.core.liveness;
 
 import io.whorl.core.ring.NodeId;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
@@ -26,16 +27,22 @@ final class WatchedPeer {
     /** Limits the weight of one sample, so that a long pause does not hide the next one. */
     private static final int MAX_SAMPLE_FACTOR = 4;
 
+    /** A peer is slow only after this many consecutive late probes. The other peers are sampled before the last one. */
+    private static final int MIN_LATE_PROBES = 3;
+
+    private static final int SLOW_FACTOR = 4;
+
     private static final long NONE = -1;
 
     private final NodeId id;
+    private final long connectedAt;
 
     /** The watched request, or null. */
     private final AtomicReference<WatchedRequest> request = new AtomicReference<>();
 
     private long requestWaitedNanos;
 
-    /** The partition of the latest late request. */
+    /** The partition of the latest late request or check. */
     private int partition;
 
     // The probe in flight. It keeps its number when it is sent again.
@@ -62,6 +69,8 @@ final class WatchedPeer {
     /** The number of consecutive probes that were answered late. */
     private volatile int lateProbes;
 
+    private volatile boolean isSlow;
+
     /** Null until the first sample. Of two samples at the same instant, one may be lost. */
     private volatile LatencyEstimate latency;
 
@@ -72,7 +81,10 @@ final class WatchedPeer {
 
     private record WatchedRequest(long number, int partition, boolean isSample, long sentAt) {}
 
-    WatchedPeer(NodeId id, long now) {
+    /** @param isCold true if requests should avoid the peer until it has answered in time for a while */
+    WatchedPeer(NodeId id, long now, boolean isCold) {
+        this.connectedAt = now;
+        this.setback = isCold ? Setback.ofColdStart(now) : null;
         this.id = id;
         this.probeSentAt = now;
     }
@@ -125,6 +137,10 @@ final class WatchedPeer {
     /** Returns the partition whose lane a probe has to reach. */
     int partition() {
         return partition;
+    }
+
+    void aimNextProbeAt(int requestPartition) {
+        partition = isProbed() ? partition : requestPartition;
     }
 
     /** Returns the number of the probe to send. */
@@ -195,8 +211,18 @@ final class WatchedPeer {
         WatchedRequest watched = request.get();
         requestWaitedNanos = watched == null ? 0 : Math.min(now - watched.sentAt, requestWaitedNanos + ranNanos);
         boolean isLate = watched != null && requestWaitedNanos >= lateNanos && request.compareAndSet(watched, null);
-        if (isLate && !isProbed()) {
-            partition = watched.partition;
+        if (isLate) {
+            aimNextProbeAt(watched.partition);
+        }
+        if (isLate
+                && watched.isSample
+                && hasAlternative
+                && setback != null
+                && setback.isCold()
+                && setback.isActive(now)
+                && now - connectedAt < Setback.MAX_COLD_NANOS) {
+            // A probe runs little code, so only the writes that a cold peer replicates show how warm it is.
+            setback = Setback.ofColdStart(now);
         }
         return isLate;
     }
@@ -212,6 +238,31 @@ final class WatchedPeer {
     }
 
     // ---- verdicts
+
+    boolean isEstablished(long now) {
+        return now - connectedAt >= Setback.COLD_NANOS;
+    }
+
+    /** Returns true if the next late probe may make the peer slow. */
+    boolean needsComparison() {
+        return lateProbes == MIN_LATE_PROBES - 1 && roundTripNanos >= REPORTED_NANOS;
+    }
+
+    /** A peer is slow only if at least half of the others are much faster. Otherwise this process may be the slow one. */
+    void compareWith(Collection<WatchedPeer> all) {
+        isSlow = lateProbes >= MIN_LATE_PROBES
+                && roundTripNanos >= REPORTED_NANOS
+                && 2 * all.stream().filter(this::isMuchSlowerThan).count() >= Math.max(1, all.size() - 1);
+    }
+
+    private boolean isMuchSlowerThan(WatchedPeer other) {
+        return SLOW_FACTOR * Math.max(other.lastSampleNanos, other.probeWaitedNanos) < roundTripNanos;
+    }
+
+    boolean isSlow(long now) {
+        Setback latest = setback;
+        return isSlow && lateProbes > 0 && latest != null && latest.isActive(now);
+    }
 
     boolean isOverdue() {
         return isOverdue;
@@ -237,7 +288,9 @@ final class WatchedPeer {
     /** Returns the delay that a request for the partition has to expect, or 0 if it need not avoid the peer. */
     long delayNanos(int requestPartition, long now) {
         Setback latest = setback;
-        long recent = latest != null && latest.covers(requestPartition, now) ? latest.delayNanos() : 0;
+        long recent = latest != null && latest.covers(requestPartition, now)
+                ? Math.max(PeerMonitor.MIN_LATE_NANOS, latest.delayNanos())
+                : 0;
         return Math.max(recent, isOverdue ? PeerMonitor.MIN_LATE_NANOS + probeWaitedNanos : 0);
     }
 

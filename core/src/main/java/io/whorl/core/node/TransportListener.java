@@ -27,6 +27,7 @@ import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.ConnectionTable;
+import io.whorl.core.runtime.LaneProbes;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.runtime.Outbox;
 import io.whorl.core.shard.Shard;
@@ -297,6 +298,9 @@ final class TransportListener implements Transport.Sink {
         if (envelope.message() instanceof IndexMessage.ScanIndex scan) {
             batch.addToEachLane(envelope, scan);
         } else if (envelope.message() instanceof ReplicaMessage message) {
+            if (LaneProbes.announcesDemotion(message)) {
+                shards.all().forEach(shard -> shard.afterCommit(() -> shard.onDemoted(from)));
+            }
             if (outbox.probes().onReceived(from, message, now)) {
                 batch.add(envelope, message.replica().partition());
             }

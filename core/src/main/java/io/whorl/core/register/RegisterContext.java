@@ -93,7 +93,7 @@ public interface RegisterContext {
         return false;
     }
 
-    /** Returns true if the node is responsive, and has not stalled recently. */
+    /** Returns true if the node is responsive, has not stalled recently, and is not demoted for being slow. */
     default boolean isFitToWrite(NodeId node) {
         return isResponsive(node);
     }

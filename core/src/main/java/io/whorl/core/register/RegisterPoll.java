@@ -2,6 +2,7 @@ package io.whorl.core.register;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.congestion.TransferWindow;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
@@ -34,6 +35,10 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     /** A lost request must be repeated well within a caller's timeout. */
     private static final long MAX_RESPONSE_NANOS = 600_000_000L;
 
+    private static final int MIN_BULK_BYTES = 1 << 10;
+    private static final long BULK_RETRY_NANOS = 3_000_000_000L;
+    private static final int MAX_BULK_DOUBLINGS = 2;
+
     private final RegisterContext context;
     private final RegisterSlots slots;
     private final Predicate<RegisterPoll> isEnough;
@@ -44,7 +49,9 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     private Map<NodeId, RegisterReplicaResponse> lacking = Collections.emptyMap();
     private Set<NodeId> unable = Collections.emptySet();
     private long sentAt;
+    private long resentAt;
     private int retries;
+    private int bulkRetries;
     private boolean ended;
     private RegisterReplicaRequest request;
 
@@ -77,6 +84,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         request = new RegisterReplicaRequest(
                 context.requests().add(this), id, slots.slotsEpoch(), term, purgedVersion, task, key, record);
         sentAt = startedAt;
+        resentAt = startedAt;
         for (NodeId replicaNode : replicaNodes) {
             context.send(replicaNode, request);
         }
@@ -123,10 +131,25 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
                                         Math.min(MAX_RESPONSE_NANOS, context.usualResponseNanos(slots)))) {
             sentAt = now;
             retries++;
+            resend(now);
+            endIfEnough();
+        }
+    }
+
+    /**
+     * A large value may still be queued on a narrow link, and further copies would only lengthen that queue. Once a majority has
+     * the value, no caller waits for it, so it is resent late and ever more rarely.
+     */
+    private void resend(long now) {
+        boolean isBulk = request.bytes() >= MIN_BULK_BYTES && isMajority();
+        long dueNanos = (BULK_RETRY_NANOS + TransferWindow.slowestTransferNanos(request.bytes()))
+                << Math.min(bulkRetries, MAX_BULK_DOUBLINGS);
+        if (!isBulk || now - resentAt >= dueNanos) {
+            bulkRetries += isBulk ? 1 : 0;
+            resentAt = now;
             replicaNodes.stream()
                     .filter(replicaNode -> !responses.containsKey(replicaNode))
                     .forEach(replicaNode -> context.send(replicaNode, request));
-            endIfEnough();
         }
     }
 
@@ -147,7 +170,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         return all;
     }
 
-    /** Returns how often the request has been resent. */
+    /** Returns how many retry intervals have passed. */
     int retries() {
         return retries;
     }

@@ -3,6 +3,7 @@ package io.whorl.core.register;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.version.ByteKey;
+import java.util.function.Consumer;
 
 /**
  * Repairs a register on the replicas that lack it. The writer reads the register from a majority, and stores the newest
@@ -13,9 +14,10 @@ final class RegisterRepair implements WriterTask {
 
     private final TermWriter writer;
     private final ByteKey key;
-    private final Runnable onDone;
+    private final Consumer<RegisterRecord> onDone;
 
-    RegisterRepair(TermWriter writer, ByteKey key, Runnable onDone) {
+    /** @param onDone receives the stored record, or null if the register has none */
+    RegisterRepair(TermWriter writer, ByteKey key, Consumer<RegisterRecord> onDone) {
         this.writer = writer;
         this.key = key;
         this.onDone = onDone;
@@ -53,7 +55,7 @@ final class RegisterRepair implements WriterTask {
             boolean enough =
                     released[0] && poll.incomingResponded() && (poll.allResponded() || poll.retries() >= MAX_RETRIES);
             if (enough) {
-                onDone.run();
+                onDone.accept(rewritten);
             }
             return enough;
         });

@@ -73,16 +73,16 @@ final class RegisterSweep {
     private void processPage(Map<NodeId, RegisterReplicaResponse> responses) {
         RegisterListing listing = RegisterListing.of(responses);
         ByteKey upTo = listing.end();
-        List<WriterTask> repairs = new ArrayList<>();
+        List<ByteKey> repairs = new ArrayList<>();
         listing.rows().forEach((key, copies) -> {
             if (isRemovedEverywhere(copies)) {
                 purge(key, copies.newest());
             } else if (needsRepair(copies, responses)) {
-                repairs.add(new RegisterRepair(writer, key, () -> onRepaired(upTo)));
+                repairs.add(key);
             }
         });
         pendingRepairs = repairs.size() + 1;
-        repairs.forEach(writer::submit);
+        repairs.forEach(key -> writer.repair(key, () -> onRepaired(upTo)));
         onRepaired(upTo);
     }
 

@@ -47,6 +47,7 @@ final class TermWriter {
     private final Map<RegisterPoll, PollCondition> polls = new LinkedHashMap<>();
     private final RegisterCache<ByteKey, KnownVersion> versionCache;
     private final RecentChanges recentChanges;
+    private final RegisterRepairQueue repairs;
     private long nextVersion;
     private long purgedVersion;
     private long highestRound;
@@ -90,6 +91,7 @@ final class TermWriter {
         this.nextVersion = localReplica.highestVersion() + 1;
         this.purgedVersion = localReplica.purgedVersion();
         this.onEnded = onEnded;
+        this.repairs = new RegisterRepairQueue(context, this);
         this.versionCache = context.caches().open(id, CacheContent.VERSIONS, key -> key.bytes().length, evicted -> {});
         this.recentChanges = new RecentChanges(context.caches(), id);
     }
@@ -252,7 +254,12 @@ final class TermWriter {
     /** Begins the repairs and purges that need no sweep. */
     void workOffBacklog() {
         backlog.takeTombstonesBefore(term).forEach(this::purge);
-        backlog.takeMissed().forEach(key -> submit(new RegisterRepair(this, key, () -> {})));
+        backlog.takeMissed().forEach(key -> repair(key, () -> {}));
+    }
+
+    /** See {@link RegisterRepairQueue#add}. */
+    void repair(ByteKey key, Runnable onDone) {
+        repairs.add(key, onDone);
     }
 
     // ---- polls
@@ -265,9 +272,9 @@ final class TermWriter {
         poll.begin(id, term, purgedVersion, task, key, record);
     }
 
-    /** Returns true if responses are outstanding, which may yet show that a replica has missed a record. */
+    /** Returns true if responses or repairs are outstanding, which may yet show that a replica has missed a record. */
     boolean hasOpenPolls() {
-        return !polls.isEmpty();
+        return !polls.isEmpty() || !repairs.isEmpty();
     }
 
     /**
@@ -369,6 +376,7 @@ final class TermWriter {
             condition.updateBacklog(poll);
         });
         polls.clear();
+        repairs.close();
         versionCache.close();
         recentChanges.close();
         List<WriterTask> abandoned = new ArrayList<>();

@@ -8,16 +8,21 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.Urgency;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.SendResult;
+import java.util.Arrays;
 
 /**
  * Connects a node's {@link PeerMonitor} to its messages. A probe is a read of a bucket that cannot exist. Every release
- * rejects that on the lane of its partition, without reading the disk. Thread-safe.
+ * rejects that on the lane of its partition, without reading the disk. The key of such a read can carry a notice for
+ * {@link Demotions}. Thread-safe.
  */
 public final class LaneProbes implements PeerMonitor.PeerProber {
 
     private static final long NO_BUCKET = Long.MAX_VALUE;
-    private static final byte[] KEY = {0};
+    private static final byte[] PLAIN = {0};
+    private static final byte[] RECEIVER_IS_SLOW = {1};
+    private static final byte[] SENDER_IS_DEMOTED = {2};
 
     /** A lane drops a request that has waited for longer than its timeout. */
     private static final long TIMEOUT_NANOS = 10_000_000_000L;
@@ -25,11 +30,15 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
     private final NodeContext context;
     private final PeerNetwork network;
     private final PeerMonitor monitor;
+    private final Demotions demotions;
 
     LaneProbes(NodeContext context, PeerNetwork network) {
         this.context = context;
         this.network = network;
-        this.monitor = new PeerMonitor(new GuardedLane(context.ports().cluster(), context::runGuarded), this);
+        Lane lane = new GuardedLane(context.ports().cluster(), context::runGuarded);
+        this.monitor = new PeerMonitor(lane, this);
+        this.demotions =
+                new Demotions(context, network, lane, peer -> send(peer, nextRequestNumber(), 0, SENDER_IS_DEMOTED));
     }
 
     /** Returns true for a probe and for its response. */
@@ -39,8 +48,19 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
                         && rejection.replica().bucket() == NO_BUCKET);
     }
 
+    /** Returns true if the message announces that its sender is demoted. */
+    public static boolean announcesDemotion(Message message) {
+        return message instanceof ReplicaMessage.Read read
+                && isProbe(read)
+                && Arrays.equals(read.key(), SENDER_IS_DEMOTED);
+    }
+
     PeerMonitor monitor() {
         return monitor;
+    }
+
+    Demotions demotions() {
+        return demotions;
     }
 
     /** Has the monitor watch a message that is about to be sent, if a caller waits for its response. */
@@ -72,11 +92,22 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
             monitor.onResponse(from, message.request(), now);
         }
         if (isProbe(message)) {
+            if (message instanceof ReplicaMessage.Read probe) {
+                onNotice(from, probe.key());
+            }
             // A probe comes from the peer's monitor, which also runs while the peer's lanes hang.
             return !isResponse;
         }
         monitor.onActivity(from);
         return true;
+    }
+
+    private void onNotice(NodeId from, byte[] notice) {
+        if (Arrays.equals(notice, RECEIVER_IS_SLOW)) {
+            demotions.onFoundSlowBy(from);
+        } else if (Arrays.equals(notice, SENDER_IS_DEMOTED)) {
+            demotions.onAnnounced(from);
+        }
     }
 
     @Override
@@ -86,8 +117,12 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
 
     @Override
     public boolean sendProbe(NodeId peer, long number, int partition) {
+        return send(peer, number, partition, monitor.isSlow(peer) ? RECEIVER_IS_SLOW : PLAIN);
+    }
+
+    private boolean send(NodeId peer, long number, int partition, byte[] notice) {
         Message probe = new ReplicaMessage.Read(
-                number, new ReplicaId(NO_BUCKET, partition), 0, KEY, false, false, TIMEOUT_NANOS);
+                number, new ReplicaId(NO_BUCKET, partition), 0, notice, false, false, TIMEOUT_NANOS);
         return network.send(peer, context.epoch(), probe) != SendResult.UNREACHABLE;
     }
 

@@ -123,6 +123,11 @@ public final class Outbox implements PeerNetwork {
     }
 
     @Override
+    public boolean isDemoted(NodeId node) {
+        return probes.demotions().isDemoted(node);
+    }
+
+    @Override
     public boolean isQuiet(NodeId peer, long nanos) {
         return !connections.hasMessageSince(peer, context.ports().cluster().nanoTime() - nanos);
     }
@@ -190,12 +195,13 @@ public final class Outbox implements PeerNetwork {
                 : SendResult.UNREACHABLE;
     }
 
-    /** A node that forwards writes gets this node's time with their responses, and with that of a reachability check. */
+    /** A node that forwards writes gets this node's time with their responses, and with those of reads and probes. */
     private long readingFor(Message response) {
         boolean isNeeded = response instanceof ReplicaMessage.ForwardDone
                 || response instanceof ReplicaMessage.ForwardFailed
                 || response instanceof ReplicaMessage.ReadResponse
-                || response instanceof RegisterMessage.RegisterWriterResponse;
+                || response instanceof RegisterMessage.RegisterWriterResponse
+                || LaneProbes.isProbe(response);
         return isNeeded ? deadlineClock().reading() : DeadlineClock.NONE;
     }
 

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -21,6 +22,7 @@ public final class PeerDistances {
     private static final int SAMPLES = 3;
 
     private final Map<NodeId, Deque<Long>> samples = new TreeMap<>();
+    private final Set<NodeId> wereNear = new TreeSet<>();
     private Function<NodeId, String> zoneOf;
 
     /** Never modified once it is published. */
@@ -30,6 +32,7 @@ public final class PeerDistances {
     public void setMembersInOtherZones(Set<NodeId> members, Function<NodeId, String> zones) {
         zoneOf = zones;
         samples.keySet().retainAll(members);
+        wereNear.retainAll(members);
         members.forEach(member -> samples.putIfAbsent(member, new ArrayDeque<>()));
         publish();
     }
@@ -38,6 +41,9 @@ public final class PeerDistances {
     public void onRoundTrip(NodeId member, long nanos) {
         Deque<Long> latest = samples.get(member);
         if (latest != null) {
+            if (nanos < MIN_DISTANT_NANOS) {
+                wereNear.add(member);
+            }
             latest.addLast(nanos);
             if (latest.size() > SAMPLES) {
                 latest.removeFirst();
@@ -61,7 +67,9 @@ public final class PeerDistances {
                 current.put(member, nanos);
             }
         });
-        distant = current;
+        // Zones do not move. If a single member becomes slow while a third zone stays near, that member is sick.
+        boolean isOneSick = current.size() == 1 && fastest.size() > 1 && wereNear.containsAll(current.keySet());
+        distant = isOneSick ? Collections.emptyMap() : current;
     }
 
     /** A member that takes much longer than another one of its zone is sick, and no farther away than that one. */

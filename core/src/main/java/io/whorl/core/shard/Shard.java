@@ -461,6 +461,11 @@ public final class Shard {
         handover.onTargetReturned(peer);
     }
 
+    /** Called when a peer announces that it is too slow to coordinate updates. */
+    public void onDemoted(NodeId peer) {
+        context.roles().onDemoted(peer);
+    }
+
     /** Starts to send a peer the writes that it has missed, after it was suspected or dead and responds again. */
     public void onPeerReturned(NodeId peer) {
         repairScheduler.onActivity();

@@ -168,7 +168,7 @@ class PeerMonitorTest implements PeerMonitor.PeerProber {
     }
 
     @Test
-    void a_peer_that_is_always_slow_stays_last_and_keeps_its_roles() {
+    void a_peer_that_is_always_slow_stays_last_and_is_not_passed_over() {
         latencies.put(A, 300 * MILLI);
         for (int i = 0; i < 200; i++) {
             load(50);
@@ -176,6 +176,22 @@ class PeerMonitorTest implements PeerMonitor.PeerProber {
             assertThat(monitor.isStalling(A)).isFalse();
         }
         assertThat(monitor.sickPeers()).extracting(SickPeer::symptom).containsExactly(Symptom.SLOW);
+        assertThat(monitor.isSlow(A)).isTrue();
+    }
+
+    @Test
+    void a_peer_that_connects_under_load_is_avoided_until_it_keeps_up() {
+        load(1_000);
+        monitor.onConnected(A);
+        for (int i = 0; i < 6; i++) {
+            assertThat(order()).containsExactly(B, A);
+            monitor.onRequest(A, nextRequestNumber(), 0, true);
+            load(500);
+        }
+        assertThat(monitor.sickPeers()).isEmpty();
+
+        load(1_200);
+        assertThat(avoidedPartitions()).isZero();
     }
 
     @Test

@@ -47,6 +47,18 @@ class PeerDistancesTest {
     }
 
     @Test
+    void the_only_member_of_a_near_zone_does_not_become_distant_while_a_third_zone_stays_near() {
+        NodeId slow = new NodeId(3);
+        distances.setMembersInOtherZones(Set.of(OTHER_ZONE, slow), NodeId::toString);
+        measure(OTHER_ZONE, 1, 1, 1);
+        measure(slow, 1, 300, 300, 300);
+        assertThat(distances.isAnyDistant()).isFalse();
+
+        measure(OTHER_ZONE, 300, 300, 300);
+        assertThat(distances.distantMembers()).containsExactly(OTHER_ZONE, slow);
+    }
+
+    @Test
     void a_former_member_is_forgotten() {
         distances.setMembersInOtherZones(Set.of(OTHER_ZONE), member -> "b");
         measure(OTHER_ZONE, 80);

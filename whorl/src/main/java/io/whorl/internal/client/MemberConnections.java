@@ -181,7 +181,8 @@ public final class MemberConnections implements Transport.Sink {
 
     /**
      * Returns true if a request should prefer another member. In a flood, this client's own load may be what makes the member
-     * slow. Moving that load from one member to the next would reorder its writes, so it avoids only a member that has stalled.
+     * slow. Moving that load from one member to the next would reorder its writes, so it avoids only a member that has stalled,
+     * or that stays slower than this client's admission control would let its load make it.
      *
      * @param hasQueued true if the request had to wait for admission
      */
@@ -189,7 +190,10 @@ public final class MemberConnections implements Transport.Sink {
         if (!monitor.isAvoided(member, partition)) {
             return false;
         }
-        return monitor.isStalling(member) || monitor.silenceNanos(member) > 0 || !(hasQueued || admission.isFlooding());
+        return monitor.isStalling(member)
+                || monitor.silenceNanos(member) > 0
+                || (monitor.isSlow(member) && monitor.roundTripNanos(member) > CallAdmission.MAX_OWN_DELAY_NANOS)
+                || !(hasQueued || admission.isFlooding());
     }
 
     /** Returns the members that a request prefers, with the sick ones last if the first one {@linkplain #isAvoided is avoided}. */

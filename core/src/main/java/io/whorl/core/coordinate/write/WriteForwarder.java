@@ -1,9 +1,9 @@
 package io.whorl.core.coordinate.write;
 
 import io.whorl.api.Outcome;
+import io.whorl.core.coordinate.HeldForwards;
 import io.whorl.core.coordinate.InFlightRequest;
 import io.whorl.core.coordinate.KeySlots;
-import io.whorl.core.coordinate.ReachabilityChecks;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
@@ -11,6 +11,7 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.write.ForwardedWrite.ForwardedBatch;
 import io.whorl.core.coordinate.write.ForwardedWrite.ForwardedPut;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.CrossZoneMessage.DirectAcknowledge;
 import io.whorl.core.message.CrossZoneMessage.ZoneRead;
@@ -37,7 +38,7 @@ import java.util.function.Consumer;
  * coordinate as a replica node itself, and to every update. All updates of a key go to the first reachable
  * and responsive one of the {@link KeySlots#updateCoordinators}, even if this node is another replica node. The same holds
  * for {@linkplain OrderedAdd ordered adds}. If that node is overloaded, they wait for it, because another node would first
- * have to claim the role from it. A node that is closing coordinates them only if no other node will. Any other
+ * have to claim the role from it. A node that is closing or demoted coordinates them only if no other node will. Any other
  * write goes to a replica node in this node's zone if there is one. If the coordinator of updates is in another zone, or all
  * replica nodes are far away, the write is a {@link CrossZonePut}.
  *
@@ -47,7 +48,7 @@ import java.util.function.Consumer;
  * itself, as a fallback node.
  *
  * <p>Because a forward that gets no response is never retried, a replica node that is overdue, suspected or quiet is
- * {@linkplain io.whorl.core.coordinate.ReachabilityChecks checked} first. If the node does not respond to the check, a
+ * {@linkplain io.whorl.core.coordinate.HeldForwards checked} first. If the node does not respond to the check, a
  * sloppy write skips it, and a write that needs a replica node tries it last.
  *
  * <p>A replica node rejects the forward if it knows newer slots, or is about to give up its slot. The epoch with that
@@ -55,7 +56,7 @@ import java.util.function.Consumer;
  * coordinating the write, that node handles the change.
  */
 public final class WriteForwarder
-        implements InFlightRequest, RequestCompletion.DeadlineListener, ReachabilityChecks.CheckListener {
+        implements InFlightRequest, RequestCompletion.DeadlineListener, HeldForwards.CheckListener {
     /**
      * The failures after which a write that was not applied may still succeed on another replica node, or on this node.
      */
@@ -210,9 +211,12 @@ public final class WriteForwarder
                     candidates.add(responsive++, replicaNode);
                 }
             } else if (shard.isReachable(replicaNode)) {
-                boolean tryLast = write.needsFirstReplica() && shard.peers().isUnfitToLead(replicaNode);
+                boolean tryLast = write.needsFirstReplica() && shard.peers().isStalling(replicaNode);
                 candidates.add(tryLast ? candidates.size() : responsive++, replicaNode);
             }
+        }
+        if (write.needsFirstReplica()) {
+            moveDemotedLast(responsive);
         }
         if (localCoordinator != null && shard.roles().isResigning()) {
             candidates.add(shard.self());
@@ -226,6 +230,16 @@ public final class WriteForwarder
         tryNext();
     }
 
+    /** Reorders the first {@code count} candidates. */
+    private void moveDemotedLast(int count) {
+        int end = count;
+        for (int i = count - 1; i >= 0; i--) {
+            if (shard.peers().isDemoted(candidates.get(i))) {
+                candidates.add(--end, candidates.remove(i));
+            }
+        }
+    }
+
     private void sortCandidates() {
         if (!write.needsFirstReplica()) {
             shard.peers()
@@ -237,7 +251,7 @@ public final class WriteForwarder
     private void checkCandidates() {
         for (int i = 0; i < candidates.size(); i++) {
             NodeId candidate = candidates.get(i);
-            if (candidate.equals(shard.self()) || !shard.checks().beginIfNeeded(candidate, params, this)) {
+            if (candidate.equals(shard.self()) || !shard.heldForwards().holdIfNeeded(candidate, params, this)) {
                 continue;
             }
             if (mayFallBack() && shard.peers().isProbablyUnreachable(candidate)) {
@@ -261,7 +275,7 @@ public final class WriteForwarder
         List<NodeId> preceding = FallbackPut.precedingFallbacks(shard, params);
         if (preceding.size() >= params.slots(shard).readSlotCount()) {
             for (NodeId fallback : preceding) {
-                if (shard.checks().beginIfNeeded(fallback, params, this)) {
+                if (shard.heldForwards().holdIfNeeded(fallback, params, this)) {
                     pendingChecks.add(fallback);
                 }
             }
@@ -271,7 +285,7 @@ public final class WriteForwarder
 
     private void limitWaitForChecks() {
         long halfTime = params.remainingNanos(shard) / 2;
-        if (!pendingChecks.isEmpty() && halfTime < ReachabilityChecks.TIMEOUT_NANOS) {
+        if (!pendingChecks.isEmpty() && halfTime < PeerMonitor.MAX_CHECK_NANOS) {
             shard.schedule(halfTime, () -> List.copyOf(pendingChecks).forEach(node -> onChecked(node, false)));
         }
     }

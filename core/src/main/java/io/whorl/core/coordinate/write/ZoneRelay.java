@@ -49,7 +49,15 @@ public final class ZoneRelay implements Callback<WriteResult> {
         }
         int readQuorum = PriorRead.quorum(shard, params, write);
         int near = readersNear(shard, params, shard.self());
-        if (near >= readQuorum || near >= params.writeQuorum(shard)) {
+        // Another availability zone is as good as this one.
+        long inRegion = params.slots(shard).readers().stream()
+                        .filter(node -> shard.isReachable(node)
+                                && !peers.isDistant(node)
+                                && peers.roundTripNanos(node) > 0
+                                && shard.isInOtherZone(node))
+                        .count()
+                + near;
+        if (inRegion >= Math.min(readQuorum, params.writeQuorum(shard))) {
             return Optional.empty();
         }
         NodeId nearest = null;

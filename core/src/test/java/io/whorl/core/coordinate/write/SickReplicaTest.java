@@ -7,12 +7,17 @@ import io.whorl.core.config.InboxLimits;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.OrderMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.runtime.LaneProbes;
 import io.whorl.core.spi.Space;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
+import io.whorl.core.testing.TestWorld.SentMessage;
+import io.whorl.core.testing.WorldNode;
+import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
 /** Tests requests while one replica node is connected, but slow or stalled. */
@@ -39,6 +44,72 @@ class SickReplicaTest extends KeyRaceFixture {
             assertThat(third.values(bucket, KEY, 2)).containsExactly("book");
             world.run(30);
         }
+    }
+
+    private void slowDown(Predicate<SentMessage> link) {
+        world.delays = message -> link.test(message) ? 150 * TestWorld.MILLISECOND : 0;
+    }
+
+    private void keepWriting(int millis) {
+        for (int elapsed = 0; elapsed < millis; elapsed += 100) {
+            replicas.forEach(node -> node.write(bucket, "other", Mutation.delete(), 0));
+            world.run(100);
+        }
+    }
+
+    /** Updates the key on every node, and returns the nodes that have coordinated those updates. */
+    private List<WorldNode> coordinators() {
+        world.sent.clear();
+        replicas.forEach(node ->
+                assertThat(await(update(node, "pen", read(node, 2))).failure).isNull());
+        return world.sent.stream()
+                .filter(KeyRaceFixture::isWrite)
+                .map(SentMessage::from)
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void a_slow_node_leaves_even_its_own_updates_to_the_next_until_it_has_recovered() {
+        start(BucketOptions.builder());
+        slowDown(message -> message.to() == first || message.from() == first);
+        keepWriting(3_000);
+        assertThat(coordinators()).containsExactly(second);
+
+        slowDown(message -> false);
+        keepWriting(7_000);
+        assertThat(coordinators()).containsExactly(first);
+    }
+
+    @Test
+    void both_ends_of_a_slow_link_leave_the_updates_to_the_third_node() {
+        start(BucketOptions.builder());
+        slowDown(message -> message.to() != third && message.from() != third);
+        keepWriting(3_000);
+
+        assertThat(coordinators()).containsExactly(third);
+    }
+
+    @Test
+    void deletes_wait_for_a_slow_coordinator_only_until_it_has_granted_their_node_the_role() {
+        start(BucketOptions.builder());
+        slowDown(message -> message.to() == first || message.from() == first);
+        world.holds = message -> message.is(OrderMessage.Claim.class) && message.to() == first;
+        keepWriting(3_000);
+        update(second, "pen", read(second, 2));
+        keepWriting(1_500);
+        assertThat(deletesAtOnce()).isFalse();
+
+        world.holds = message -> false;
+        world.release();
+        keepWriting(3_000);
+        assertThat(deletesAtOnce()).isTrue();
+    }
+
+    private boolean deletesAtOnce() {
+        RecordingCallback<WriteResult> delete = third.write(bucket, KEY, Mutation.delete(), 0);
+        world.run(50);
+        return delete.result != null;
     }
 
     @Test

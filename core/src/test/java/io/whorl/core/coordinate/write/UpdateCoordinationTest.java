@@ -145,7 +145,8 @@ class UpdateCoordinationTest {
         WorldNode caller = TestPreferenceList.fallbacks(nodes, bucket, "k").get(0);
         world.loses = message -> message.to() == replicaNodes.get(0)
                 && (message.is(ReplicaMessage.Forward.class)
-                        || LaneProbes.isProbe(message.envelope().message()));
+                        || (world.count(ReplicaMessage.Forward.class) > 0
+                                && LaneProbes.isProbe(message.envelope().message())));
         ReadResult absent = new ReadResult(List.of(), DotSet.empty());
         RecordingCallback<WriteResult> lost = new RecordingCallback<>();
         caller.node.submit(

@@ -6,6 +6,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.ReadOptions;
+import io.whorl.api.Registers;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.testkit.simulation.Checker;
@@ -46,6 +47,7 @@ public final class NarrowLinkScenario implements Scenario {
         STREAMS,
         HINTS,
         JOIN,
+        REGISTERS,
         LISTING,
         CHANGES
     }
@@ -67,7 +69,10 @@ public final class NarrowLinkScenario implements Scenario {
     @Override
     public void run(World world) throws InterruptedException {
         SplitMixRandom random = world.random("link");
-        run(world, random.pick(List.of(BackgroundWork.values())), random.pick(BANDWIDTHS), random.pick(VALUE_SIZES));
+        // How often a join moves the slots of registers depends on the ring, so only a test with a fixed seed runs that
+        // work.
+        List<BackgroundWork> works = List.copyOf(EnumSet.complementOf(EnumSet.of(BackgroundWork.REGISTERS)));
+        run(world, random.pick(works), random.pick(BANDWIDTHS), random.pick(VALUE_SIZES));
     }
 
     void run(World world, BackgroundWork work, long bytesPerSecond, int valueBytes) throws InterruptedException {
@@ -95,7 +100,7 @@ public final class NarrowLinkScenario implements Scenario {
         cluster.settle();
         switch (work) {
             case PULLS, STREAMS, HINTS -> repairAfterCut(work, replicas / 2);
-            case JOIN -> join();
+            case JOIN, REGISTERS -> join(work);
             case LISTING, CHANGES -> follow(work);
         }
     }
@@ -116,6 +121,14 @@ public final class NarrowLinkScenario implements Scenario {
         Bucket<String, byte[]> photos = photos(cluster.node(0));
         for (int i = 0; i < keys; i++) {
             photos.put("key-" + i, new byte[valueBytes]);
+            world.count(true);
+        }
+    }
+
+    private void loadRegisters() {
+        Registers<String, byte[]> originals = cluster.node(0).registers("originals", Codec.utf8(), Codec.bytes());
+        for (int i = 0; i < keys; i++) {
+            originals.putIfAbsent("key-" + i, new byte[valueBytes]);
             world.count(true);
         }
     }
@@ -146,8 +159,12 @@ public final class NarrowLinkScenario implements Scenario {
     }
 
     /** The new node outweighs the rest of its zone, and so receives nearly one copy of everything. */
-    private void join() throws InterruptedException {
-        load();
+    private void join(BackgroundWork work) throws InterruptedException {
+        if (work == BackgroundWork.REGISTERS) {
+            loadRegisters();
+        } else {
+            load();
+        }
         SimulatedHost joiner = cluster.registry().unused().get(0);
         NarrowLink link = new NarrowLink(world, cluster.network(), cluster.hosts(), List.of(joiner), bytesPerSecond);
         joiner.putInService(cluster.joiningConfig(joiner.index(), cluster.hosts(), Optional.empty())
@@ -162,8 +179,9 @@ public final class NarrowLinkScenario implements Scenario {
                                 .isDone());
         check(
                 link,
-                BackgroundWork.JOIN,
-                TOTAL_BYTES,
+                work,
+                // Each of the three slots of a partition may move, and each move stores its registers again.
+                work == BackgroundWork.REGISTERS ? 3L * TOTAL_BYTES : TOTAL_BYTES,
                 cluster.node(joiner.index()),
                 () -> cluster.registry()
                         .newestState()

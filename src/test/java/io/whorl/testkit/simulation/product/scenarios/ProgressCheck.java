@@ -18,6 +18,9 @@ final class ProgressCheck {
     /** A write may have gone to the sick node if it began this close to the start of the sickness. */
     private static final long DETECTION_NANOS = 100 * Kernel.MILLI;
 
+    /** A slow node has handed over its roles after this many of its round trips. */
+    private static final int HANDOVER_ROUND_TRIPS = 20;
+
     private static final long LEADER_LIMIT_MILLIS = 1_000;
     private static final int MAX_REPORTED = 8;
 
@@ -52,10 +55,13 @@ final class ProgressCheck {
 
     private final World world;
     private final Sickness sickness;
+    private final boolean looksDistant;
     private final List<String> violations = new ArrayList<>();
     private long sickenedAt = Long.MAX_VALUE;
 
-    ProgressCheck(World world, Sickness sickness) {
+    /** @param looksDistant true if the node is slow, and the others cannot tell that from a second region */
+    ProgressCheck(World world, Sickness sickness, boolean looksDistant) {
+        this.looksDistant = looksDistant;
         this.world = world;
         this.sickness = sickness;
     }
@@ -88,7 +94,8 @@ final class ProgressCheck {
 
     private long limitNanos(CallKind kind, long sinceSickened) {
         if (sickness == Sickness.SLOW && kind.needsLeader()) {
-            return Long.MAX_VALUE; // A node that is only slow keeps its roles.
+            long handoverNanos = HANDOVER_ROUND_TRIPS * 2 * SickScenario.SLOW_LINK_NANOS;
+            return kind.limitNanos + Math.max(0, handoverNanos - (looksDistant ? 0 : sinceSickened));
         }
         // A delete waits for the coordinator of updates until that is silent.
         return kind.limitNanos + (kind == CallKind.DELETE ? Math.max(0, PeerMonitor.SILENCE_NANOS - sinceSickened) : 0);

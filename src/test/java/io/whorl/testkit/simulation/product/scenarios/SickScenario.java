@@ -11,6 +11,7 @@ import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.liveness.SickPeer;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.state.ClusterState;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.product.Machine;
@@ -39,10 +40,11 @@ import java.util.stream.IntStream;
 public final class SickScenario implements Scenario {
 
     private static final Duration WARM_UP = Duration.ofSeconds(2);
-    private static final Duration SICK_TIME = Duration.ofSeconds(6);
+    private static final Duration SICK_TIME = Duration.ofSeconds(8);
+    private static final Duration NAMING_TIME = Duration.ofSeconds(3);
     private static final Duration CALL_INTERVAL = Duration.ofMillis(12);
     private static final long LOCAL_LATENCY_NANOS = 2 * Kernel.MILLI;
-    private static final long SLOW_LINK_NANOS = 150 * Kernel.MILLI;
+    static final long SLOW_LINK_NANOS = 150 * Kernel.MILLI;
     private static final int STORED_KEYS = 64;
     private static final int PARTITIONS = 8;
 
@@ -99,8 +101,9 @@ public final class SickScenario implements Scenario {
         callers = List.of(
                 new CallerProcess("node 0", cluster.platform(0), cluster.node(0)),
                 new CallerProcess("the client", machine.platform(), machine.connect(cluster)));
+        // Updates, so that every partition has a coordinator for which deletes wait.
         for (long key = 0; key < STORED_KEYS; key++) {
-            callers.get(0).values.put(key, key);
+            call(callers.get(0), CallKind.UPDATE, key);
         }
         call(callers.get(0), CallKind.TRANSACTION, ++lastKey);
         cluster.settle();
@@ -108,18 +111,30 @@ public final class SickScenario implements Scenario {
         SimulatedHost sick =
                 cluster.hosts().get(1 + random.below(cluster.hosts().size() - 1));
         Sickness sickness = random.pick(List.of(Sickness.values()));
-        ProgressCheck progress = new ProgressCheck(world, sickness);
+        boolean looksDistant = sickness == Sickness.SLOW && isAloneInSecondZone(sick.id());
+        ProgressCheck progress = new ProgressCheck(world, sickness, looksDistant);
         load(WARM_UP, progress);
         sicken(sick, sickness, machine);
         progress.onSickened();
         contactEveryPartition();
-        load(SICK_TIME.dividedBy(2), progress);
+        load(NAMING_TIME, progress);
         checkNamed(List.of(sick.id()), sickness);
-        load(SICK_TIME.dividedBy(2), progress);
+        load(SICK_TIME.minus(NAMING_TIME), progress);
         cluster.network().heal();
         calls.forEach(world.home().platform()::join);
         progress.report();
         checkRecovery(sick, sickness);
+    }
+
+    private boolean isAloneInSecondZone(NodeId node) {
+        ClusterState state = cluster.registry().newestState().orElseThrow();
+        List<String> others = cluster.hosts().stream()
+                .map(SimulatedHost::id)
+                .filter(id -> !id.equals(node))
+                .map(state::zoneOf)
+                .distinct()
+                .toList();
+        return others.size() == 1 && !others.contains(state.zoneOf(node));
     }
 
     private void sicken(SimulatedHost sick, Sickness sickness, Machine client) {

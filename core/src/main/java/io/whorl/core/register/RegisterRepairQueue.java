@@ -1,0 +1,88 @@
+package io.whorl.core.register;
+
+import io.whorl.core.congestion.TransferWindow;
+import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.spi.StorageFailure;
+import io.whorl.core.version.ByteKey;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * Starts a writer's repairs as fast as a {@link TransferWindow} allows, so that their values leave room for callers on a narrow
+ * link. A repair that waits here does not hold up the operations on its register.
+ */
+final class RegisterRepairQueue {
+    private static final int MIN_WINDOW_BYTES = 8 << 10;
+
+    /** What the messages of a repair need apart from the key and the value. */
+    private static final int OVERHEAD_BYTES = 128;
+
+    private record QueuedRepair(ByteKey key, Runnable onDone) {}
+
+    private final RegisterContext context;
+    private final TermWriter writer;
+    private final TransferWindow window = new TransferWindow(MIN_WINDOW_BYTES);
+    private final Queue<QueuedRepair> queue = new ArrayDeque<>();
+
+    /** The estimate for a value that this node lacks. */
+    private int lastValueBytes = MIN_WINDOW_BYTES;
+
+    private boolean isPausing;
+
+    RegisterRepairQueue(RegisterContext context, TermWriter writer) {
+        this.context = context;
+        this.writer = writer;
+    }
+
+    /** @param onDone not called if the term ends first */
+    void add(ByteKey key, Runnable onDone) {
+        queue.add(new QueuedRepair(key, onDone));
+        if (queue.size() == 1) {
+            window.restartIfIdle(context.now());
+            startRepairs();
+        }
+    }
+
+    boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
+    /** Leaves the waiting repairs to the next term. */
+    void close() {
+        queue.forEach(repair -> writer.backlog().onMissed(repair.key));
+        queue.clear();
+    }
+
+    private void startRepairs() {
+        while (!queue.isEmpty() && !isPausing && window.freeBytes() > 0) {
+            long pauseNanos = window.pauseNanos(context.now());
+            if (pauseNanos > 0) {
+                isPausing = true;
+                context.schedule(pauseNanos, () -> {
+                    isPausing = false;
+                    startRepairs();
+                });
+            } else {
+                start(queue.remove());
+            }
+        }
+    }
+
+    private void start(QueuedRepair repair) {
+        int keyBytes = OVERHEAD_BYTES + repair.key.bytes().length;
+        RegisterRecord local =
+                StorageFailure.getUnlessQuarantined(() -> writer.localRecord(repair.key), failure -> null);
+        TransferWindow.WindowShare share =
+                window.reserve(keyBytes + (local == null ? lastValueBytes : valueBytes(local)), context.now());
+        writer.submit(new RegisterRepair(writer, repair.key, stored -> {
+            lastValueBytes = valueBytes(stored);
+            window.complete(share, keyBytes + lastValueBytes, context.now());
+            repair.onDone.run();
+            startRepairs();
+        }));
+    }
+
+    private static int valueBytes(RegisterRecord record) {
+        return record == null || record.isRemoved() ? 0 : record.value().length;
+    }
+}
