@@ -786,13 +786,25 @@
       </properties>
     </profile>
 
-    <!-- Only this suite downloads Cassandra. -->
+    <!-- Only these two suites download Cassandra. -->
     <profile>
       <id>ycsb</id>
       <activation>
         <property>
           <name>suite</name>
           <value>ycsb</value>
+        </property>
+      </activation>
+      <modules>
+        <module>benchmarks/cassandra</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>sick</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>sick</value>
         </property>
       </activation>
       <modules>

@@ -124,5 +124,28 @@
         </dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>sick</id>
+      <activation>
+        <property>
+          <name>suite</name>
+          <value>sick</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.whorl</groupId>
+          <artifactId>whorl-benchmarks-cassandra</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

@@ -34,6 +34,9 @@ enum BenchmarkSuite {
     COUNTS(CountsSuite.class),
     /** The main class is in the module {@code peers}, which depends on this one. */
     YCSB("io.whorl.benchmarks.peers.ycsb.YcsbSuite"),
+
+    /** Also in {@code peers}. The optimizing compilers of so many JVMs would take the cores that those share. */
+    SICK("io.whorl.benchmarks.peers.ycsb.SickSuite", "-Xmx1g", "-XX:TieredStopAtLevel=1"),
     /** The options are a comma-separated list of dimensions, and {@code quick} to skip the large sizes. */
     GROWTH(GrowthBenchmark.class),
     OVERLOAD(OverloadBenchmark.class, "-Xms1g", "-Xmx1g"),
@@ -91,7 +94,7 @@ enum BenchmarkSuite {
 
     /** Returns true if the suite needs the libraries of the other stores on its class path. */
     boolean needsPeers() {
-        return this == QUICK || this == YCSB;
+        return this == QUICK || this == YCSB || this == SICK;
     }
 
     /**

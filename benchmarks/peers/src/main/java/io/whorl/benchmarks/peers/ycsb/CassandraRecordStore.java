@@ -8,6 +8,8 @@ import com.datastax.driver.core.QueryOptions;
 import com.datastax.driver.core.Row;
 import com.datastax.driver.core.Session;
 import com.datastax.driver.core.SocketOptions;
+import com.datastax.driver.core.policies.ConstantSpeculativeExecutionPolicy;
+import com.datastax.driver.core.policies.NoSpeculativeExecutionPolicy;
 import com.datastax.driver.core.utils.Bytes;
 import io.whorl.benchmarks.ycsb.KeyGroups;
 import io.whorl.benchmarks.ycsb.RecordStore;
@@ -51,12 +53,19 @@ final class CassandraRecordStore implements RecordStore {
 
     /** Connects to all nodes, and returns a function that opens a table by its name. */
     static Function<String, RecordStore> connect(YcsbPorts ports) throws InterruptedException {
+        long speculationMillis = Long.getLong(StoreDeployment.SPECULATION_PROPERTY, 0);
         Session session = Cluster.builder()
                 .addContactPointsWithPorts(ports.forClients().stream()
                         .map(port -> new InetSocketAddress(YcsbPorts.HOST, port))
                         .toList())
                 .withPort(ports.forClients().get(0))
-                .withQueryOptions(new QueryOptions().setConsistencyLevel(ConsistencyLevel.QUORUM))
+                .withQueryOptions(new QueryOptions()
+                        .setConsistencyLevel(ConsistencyLevel.QUORUM)
+                        .setDefaultIdempotence(speculationMillis > 0))
+                .withSpeculativeExecutionPolicy(
+                        speculationMillis > 0
+                                ? new ConstantSpeculativeExecutionPolicy(speculationMillis, 2)
+                                : NoSpeculativeExecutionPolicy.INSTANCE)
                 .withSocketOptions(
                         new SocketOptions().setReadTimeoutMillis((int) StoreDeployment.REQUEST_TIMEOUT.toMillis()))
                 .withoutMetrics()

@@ -14,6 +14,9 @@ interface StoreDeployment {
     /** Long, like Hazelcast's default, so that a busy machine slows all stores down without failing requests. */
     Duration REQUEST_TIMEOUT = Duration.ofMinutes(1);
 
+    /** The system property with the milliseconds after which Cassandra's driver repeats a request on another node. */
+    String SPECULATION_PROPERTY = "speculationMillis";
+
     /** Starts a node in this JVM, and returns when it serves requests. The node runs until the JVM exits. */
     void startNode(int index, YcsbPorts ports, Path directory) throws Exception;
 

@@ -40,8 +40,8 @@ final class YcsbCluster implements AutoCloseable {
         return store;
     }
 
-    /** Starts the nodes, and then the client. */
-    void start() throws IOException {
+    /** Starts the nodes, and then the client with the given main class. */
+    void start(Class<?> clientMain) throws IOException {
         EngineFiles.delete(directory);
         StoreDeployment deployment = store.deployment();
         String ports = YcsbPorts.find().toString();
@@ -63,7 +63,7 @@ final class YcsbCluster implements AutoCloseable {
         List<String> arguments =
                 List.of(store.toString(), ports, String.valueOf(options.records()), String.valueOf(options.threads()));
         client = new ChildJvm(
-                flags("client"), deployment.clientClassPath(options), YcsbClientMain.class, arguments, log("client"));
+                flags("client"), deployment.clientClassPath(options), clientMain, arguments, log("client"));
     }
 
     private List<String> flags(String process) throws IOException {
@@ -110,6 +110,10 @@ final class YcsbCluster implements AutoCloseable {
 
     private long cpuMillis() {
         return processes().stream().mapToLong(ChildJvm::cpuMillis).sum();
+    }
+
+    ChildJvm client() {
+        return client;
     }
 
     /** Returns the nodes and the client. */

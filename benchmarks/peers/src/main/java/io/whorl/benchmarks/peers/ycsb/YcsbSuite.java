@@ -55,7 +55,7 @@ public final class YcsbSuite {
         try {
             for (YcsbCluster cluster : clusters) {
                 System.out.println("starting, loading and warming up " + cluster.store());
-                cluster.start();
+                cluster.start(YcsbClientMain.class);
                 cluster.load();
                 warmUp(cluster);
                 cluster.awaitIdle();

@@ -1,0 +1,87 @@
+package io.whorl.benchmarks.sick;
+
+import io.whorl.BucketOperations;
+import io.whorl.api.Bucket;
+import io.whorl.api.Codec;
+import io.whorl.api.Counters;
+import io.whorl.api.Registers;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A kind of call on one caller, and the limit that applies to it. */
+record PromisedCall(String name, LatencyPromise promise) {
+    private static final String VALUE = "v".repeat(200);
+
+    /** The time within which 99 % of some calls have to complete. */
+    enum LatencyPromise {
+        READS(150),
+        WRITES(300),
+        UPDATES(1_000);
+
+        final int millis;
+
+        LatencyPromise(int millis) {
+            this.millis = millis;
+        }
+    }
+
+    /** Loads the keys of a caller, and returns its calls. */
+    static Map<PromisedCall, IntConsumer> of(String caller, BucketOperations whorl) {
+        Bucket<String, String> values = whorl.bucket("values", Codec.utf8(), Codec.utf8());
+        Counters<String> counters = whorl.counters("counters", Codec.utf8());
+        Registers<String, Long> registers = whorl.registers("registers", Codec.utf8(), Codec.int64());
+        for (String use : List.of("get", "delete", "update")) {
+            values.putAll(IntStream.range(0, FixedRateCalls.KEYS)
+                    .boxed()
+                    .collect(Collectors.toMap(key -> caller + use + key, key -> VALUE)));
+        }
+        Map<PromisedCall, IntConsumer> calls = new LinkedHashMap<>();
+        calls.put(read(caller + " get"), key -> values.get(caller + "get" + key).orElseThrow());
+        calls.put(read(caller + " scan"), key -> values.scan().pageSize(10).page());
+        calls.put(read(caller + " counter get"), key -> counters.get(caller + key));
+        calls.put(read(caller + " register get"), key -> registers.get(caller + key));
+        calls.put(write(caller + " put"), key -> values.put(caller + "put" + key, VALUE));
+        calls.put(write(caller + " delete"), key -> values.delete(caller + "delete" + key));
+        calls.put(write(caller + " add"), key -> counters.add(caller + key, 1));
+        calls.put(
+                update(caller + " update"),
+                key -> values.update(caller + "update" + key, old -> VALUE + System.nanoTime()));
+        calls.put(
+                update(caller + " register change"),
+                key -> registers.compute(caller + key, old -> Optional.of(old.orElse(0L) + 1)));
+        calls.put(
+                update(caller + " transaction"),
+                key -> whorl.transact(transaction -> {
+                    for (String account : List.of(caller + "a" + key, caller + "b" + key)) {
+                        transaction.put(
+                                registers,
+                                account,
+                                transaction.get(registers, account).orElse(0L) + 1);
+                    }
+                    return key;
+                }));
+        return calls;
+    }
+
+    static PromisedCall read(String name) {
+        return new PromisedCall(name, LatencyPromise.READS);
+    }
+
+    static PromisedCall write(String name) {
+        return new PromisedCall(name, LatencyPromise.WRITES);
+    }
+
+    static PromisedCall update(String name) {
+        return new PromisedCall(name, LatencyPromise.UPDATES);
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}
