@@ -99,14 +99,16 @@ class SoakTest {
             workload.putAllDocuments();
             int minutes = Integer.getInteger("whorl.test.soakMinutes");
             long start = System.nanoTime();
+            long nextKill = start;
             for (int minute = 1; minute <= minutes; minute++) {
                 runUntil(start + TimeUnit.MINUTES.toNanos(minute), workload);
                 checkMemory(minute);
-                if (minute % MINUTES_PER_KILL == 1 && minute < minutes) {
+                if (System.nanoTime() - nextKill >= 0 && minute < minutes) {
                     Backup.of(client).to(directory.resolve("backup-" + minute));
                     nodes.remove(2).kill();
                     startNode(first);
                     ask(nodes.get(2), "running");
+                    nextKill = System.nanoTime() + TimeUnit.MINUTES.toNanos(MINUTES_PER_KILL);
                 }
             }
             assertThat(excesses).isEmpty();
