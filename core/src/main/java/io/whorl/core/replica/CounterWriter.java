@@ -5,7 +5,6 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Mutation.AddMutation;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.ReplicaStore;
-import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.CounterRestart;
@@ -134,11 +133,11 @@ final class CounterWriter {
      * Returns this replica's subtotals, newest first. A restart has no origin of its own, and is recognized by its dot.
      */
     private List<Sibling> ownSubtotals(Record stored, long origin) {
-        Actor actor = dots.next().actor();
+
         List<Sibling> ownSubtotals = new ArrayList<>(1);
         for (Sibling sibling : stored.newestFirst()) {
             if (Subtotal.of(sibling).origin() == origin
-                    || (sibling.dot().actor().equals(actor) && !Subtotal.isOfFold(sibling))) {
+                    || (dots.isOfThisGeneration(sibling.dot()) && !Subtotal.isOfFold(sibling))) {
                 ownSubtotals.add(sibling);
             }
         }

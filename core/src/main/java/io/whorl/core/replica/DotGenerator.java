@@ -7,11 +7,13 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
  * Generates the dots of a replica's own writes. The dots belong to one actor and are counted from 1, in memory only. A
  * rebuilt replica continues with the actor of the next generation, because it may have lost dots of the previous one.
+ * A replica that has moved away and back {@linkplain #resume resumes} its earlier actor if it can.
  */
 final class DotGenerator {
     private final ReplicaId replica;
@@ -24,10 +26,37 @@ final class DotGenerator {
 
     private Actor actor;
     private long counter;
+    private int generation;
+
+    /** The last dot of the actor that an earlier replica has issued; 0 unless this one has resumed the actor. */
+    private long resumedAfter;
 
     DotGenerator(ReplicaId replica, Actor actor) {
         this.replica = replica;
         this.actor = actor;
+        this.generation = actor.generation();
+    }
+
+    /**
+     * Continues the actor of a replica that this process has dropped, provided that this one has not written yet and has seen
+     * all its dots. The actors of a running process are never retired, so every move would otherwise add one to all contexts.
+     */
+    void resume(Dot last, DotSet seen) {
+        if (isUntouched() && seen.base(last.actor()) == last.counter()) {
+            actor = last.actor();
+            counter = last.counter();
+            resumedAfter = counter;
+        }
+    }
+
+    /** Returns the last dot of the current actor, if it has any. */
+    Optional<Dot> last() {
+        return counter == 0 ? Optional.empty() : Optional.of(new Dot(actor, counter));
+    }
+
+    /** Returns true if the dot was issued in this generation. */
+    boolean isOfThisGeneration(Dot dot) {
+        return dot.actor().equals(actor) && dot.counter() > resumedAfter;
     }
 
     /** Returns the dot of the next write. The dot counts as issued only once its batch is applied. */
@@ -55,7 +84,7 @@ final class DotGenerator {
         counter += writes;
     }
 
-    /** Returns the number of dots issued in this generation. */
+    /** Returns the number of dots that the current actor has issued. */
     long count() {
         return counter;
     }
@@ -75,14 +104,15 @@ final class DotGenerator {
 
     /** Returns the current generation. */
     int generation() {
-        return actor.generation();
+        return generation;
     }
 
     /** Starts the next generation. */
     void nextGeneration() {
         earlierGenerations = earlierGenerations == null ? new TreeMap<>() : earlierGenerations;
         earlierGenerations.put(actor, counter);
-        actor = new Actor(actor.incarnation(), actor.generation() + 1, actor.role());
+        actor = new Actor(actor.incarnation(), ++generation, actor.role());
+        resumedAfter = 0;
         counter = 0;
     }
 
@@ -98,7 +128,7 @@ final class DotGenerator {
      * other generation.
      */
     long origin() {
-        return actor.incarnation() + actor.generation();
+        return actor.incarnation() + generation;
     }
 
     /** Returns all dots of the actor that have not been issued yet. */

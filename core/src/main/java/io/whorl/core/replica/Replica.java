@@ -28,6 +28,7 @@ import io.whorl.core.store.seen.LogRetention;
 import io.whorl.core.store.seen.UnsettledStreams;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ByteKey;
+import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.RetiredIncarnations;
@@ -292,6 +293,16 @@ public final class Replica implements SyncScheduler.Participant {
     /** Returns the generation: how often the replica has started to rebuild itself in this incarnation. */
     public int generation() {
         return dots.generation();
+    }
+
+    /** Returns the last dot of the replica's actor, for {@link #resumeActor}. */
+    public Optional<Dot> lastOwnDot() {
+        return dots.last();
+    }
+
+    /** Continues the actor of a dropped predecessor, unless this replica has written already or lacks one of its dots. */
+    public void resumeActor(Dot last) {
+        dots.resume(last, seen());
     }
 
     /** Returns true if an acknowledgement has to wait for a sync. */

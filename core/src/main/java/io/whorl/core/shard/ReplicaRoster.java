@@ -30,6 +30,7 @@ import io.whorl.core.store.StoredReplicas;
 import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.Dot;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -69,6 +70,9 @@ final class ReplicaRoster {
     private final DirectReader directReads;
     /** The next generation of each replica that this incarnation has dropped. It increases with every drop. */
     private final Map<ReplicaId, Integer> generations = new TreeMap<>();
+
+    /** The last dot that each dropped replica has issued, until a successor is complete. */
+    private final Map<ReplicaId, Dot> lastDots = new TreeMap<>();
 
     /** Replicas that are stored but not open. Another node is rebuilding their slots, and may still need this data. */
     private final Set<ReplicaId> retained = new TreeSet<>();
@@ -220,6 +224,9 @@ final class ReplicaRoster {
             }
             antiEntropy.setPeers(id, peers(before, newer, bucket, partition, nodes, fresh));
             recovery.onPeersChanged(id);
+            if (lastDots.containsKey(id) && newer.slots(bucket, partition).isReader(self)) {
+                replicas.get(id).resumeActor(lastDots.remove(id));
+            }
             if (!fresh) {
                 affected.addAll(nodes);
             }
@@ -377,6 +384,7 @@ final class ReplicaRoster {
         directReads.remove(replica);
         storage.apply(batch);
         replicas.remove(id);
+        replica.lastOwnDot().ifPresent(last -> lastDots.put(id, last));
         antiEntropy.remove(id);
         recovery.remove(id);
         syncs.forget(replica);
@@ -390,6 +398,7 @@ final class ReplicaRoster {
             replicas.ofBucket(bucket).forEach(this::erase);
         }
         generations.keySet().removeIf(id -> newer.bucket(id.bucket()).isEmpty());
+        lastDots.keySet().retainAll(generations.keySet());
     }
 
     /**

@@ -137,6 +137,27 @@ class SlotMoverTest {
 
     /** A former replica pulls from no peer, so it never catches up. Its node's departure must not wait for that. */
     @Test
+    void a_slot_that_moves_away_and_back_adds_no_actor() {
+        bootstrap(3);
+        for (int visitor = 3; visitor < 5; visitor++) {
+            WorldNode added = join(visitor);
+            world.until(() -> added.ready);
+            world.run(10_000);
+            settled();
+            change(new ClusterChange.Leave(added.id()));
+            settled();
+            for (int i = 0; i < KEYS; i++) {
+                assertThat(nodes.get(i % 3).put(bucket, "k" + i, "v" + i).failure)
+                        .isNull();
+            }
+        }
+
+        assertThat(nodes.get(0).replicas())
+                .isNotEmpty()
+                .allSatisfy(replica -> assertThat(replica.seen().actors()).hasSizeLessThanOrEqualTo(3));
+    }
+
+    @Test
     void a_node_leaves_although_its_former_replicas_have_corrupt_seen_sets() {
         WorldNode leaver = leaverWithoutResponses();
         NodeId id = leaver.id();

@@ -324,7 +324,7 @@ public final class History implements HostObserver {
         ReplicaHistory.KeyedEvent keyed = replica.event(dot);
         boolean isOwnDot = dot.actor().incarnation() == host.incarnation()
                 && dot.actor().role() == ActorRole.REPLICA
-                && !replica.isFromEarlierGeneration(host.index(), dot);
+                && (keyed == null || !replica.isFromEarlierGeneration(host.index(), dot));
         if (isOwnDot) {
             byte[] before = host.disk().originalRecord(StoredLayout.recordKey(replica.id, key));
             Record completed = new StoredRanges(host.disk(), replica).complete(key, StoredLayout.record(before));
