@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.NodeEvent;
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.cluster.ReplicaSurvey;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Envelope;
@@ -89,6 +90,24 @@ class QuarantineTest {
         settle();
 
         assertHealthy();
+    }
+
+    @Test
+    void a_survey_reports_a_peers_quarantine_until_it_ends() {
+        start(BucketOptions.defaults());
+        ReplicaSurvey survey = nodes.get(0).node.dataReports().survey();
+        world.until(survey::arePeersIntact);
+        world.loses = message -> message.is(ReplicaMessage.PullResponse.class);
+        corrupt(nodes.get(2), Space.RECORDS, 1000);
+        readAll(nodes.get(2));
+        world.run(10_000);
+
+        assertThat(survey.arePeersIntact()).as("with outdated reports").isFalse();
+        world.run(1_000);
+        assertThat(survey.arePeersIntact()).isFalse();
+
+        world.loses = message -> false;
+        world.until(survey::arePeersIntact);
     }
 
     @Test
