@@ -64,10 +64,16 @@ record DiskBudget(long volumeBytes) {
 
     /**
      * Returns the limit for level 0 and the level below it together, whose compaction cannot be divided. It applies however much
-     * is free, because another program can take all but the reserve at any time.
+     * is free, because another program can take all but the reserve at any time. It exceeds the capacity of both levels by a
+     * third, so that writes continue during their compaction.
      */
     long maxLevelZeroStepBytes() {
-        return fraction(24);
+        return fraction(18);
+    }
+
+    /** Returns the largest size at which level 0, or the level below it, becomes due for a compaction. */
+    long maxLevelZeroBytes() {
+        return fraction(48);
     }
 
     /** Returns the size of a slice of a {@link PurgePass}. */

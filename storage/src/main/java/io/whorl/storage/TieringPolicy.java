@@ -62,7 +62,7 @@ record TieringPolicy(long minBytes, long maxBytes, long maxKeys) {
         return new TieringPolicy(
                 leveledBytes(disk),
                 Math.min(
-                        Math.min(MAX_TIERED_BYTES, disk.maxLevelZeroStepBytes() / 2),
+                        Math.min(MAX_TIERED_BYTES, disk.maxLevelZeroBytes()),
                         MAX_WRITE_BUFFER_MULTIPLE * writeBufferBytes),
                 writeBufferBytes / WRITE_BUFFER_BYTES_PER_KEY);
     }
