@@ -13,6 +13,8 @@ import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageFailure;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -54,6 +56,9 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
     private long lastStepNanos;
     private boolean scheduled;
 
+    /** Whether a replica may still store a dropped index. Otherwise a round visits only the buckets that have indexes. */
+    private boolean mayHaveDropped;
+
     /** Whether the last step has found no space for a build. */
     private boolean paused;
 
@@ -85,6 +90,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
     public void onOpened(Replica replica) {
         replica.maintenance().onValueWithoutTerm(countValueWithoutTerm);
         define(replica);
+        mayHaveDropped |= !replica.isUntouched();
     }
 
     @Override
@@ -104,6 +110,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
     public void onStateAdopted() {
         if (shard.state().level() >= ClusterLevel.INDEXES) {
             replicas.openReplicas().forEach(this::define);
+            mayHaveDropped = true;
             runRound();
         }
     }
@@ -115,15 +122,16 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
         if (shard.state().level() < ClusterLevel.INDEXES) {
             return false;
         }
+        Collection<Replica> visited = mayHaveDropped ? replicas.openReplicas() : indexedReplicas();
+        mayHaveDropped = false;
         availableFilterBytes = maxFilterBytes;
-        for (Replica replica : replicas.openReplicas()) {
+        for (Replica replica : visited) {
             availableFilterBytes -= replica.maintenance().termFilterBytes();
         }
         long builds = 0;
-        for (Replica replica : replicas.openReplicas()) {
-            if (replica.isReadable()) {
-                StorageFailure.run(replica.maintenance()::removeDroppedIndexes, failure -> {});
-            }
+        for (Replica replica : visited) {
+            mayHaveDropped |= !replica.isReadable()
+                    || !StorageFailure.run(replica.maintenance()::removeDroppedIndexes, failure -> {});
             if (needsBuild(replica)) {
                 builds += replica.maintenance().unbuiltIndexes();
             }
@@ -132,9 +140,16 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
             }
         }
         gauges.set(Gauge.INDEX_BUILDS, builds);
-        skippedContent.check(shard.state(), replicas.openReplicas());
+        skippedContent.check(shard.state(), visited);
         scheduleStep();
         return builds > 0;
+    }
+
+    private List<Replica> indexedReplicas() {
+        return shard.state().buckets().stream()
+                .filter(bucket -> !bucket.indexes().isEmpty())
+                .flatMap(bucket -> replicas.openReplicas(bucket.number()).stream())
+                .toList();
     }
 
     private static boolean needsBuild(Replica replica) {
