@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests the checkers: every planted bug must be caught by one of the checkers that are listed for it.
- * {@link ReplayedSeedsTest} checks that the same seeds pass without the bugs.
+ * {@link PlantedBugControlTest} checks that the same seeds pass without the bugs.
  */
 @Tag("slow")
 @Tag("background")
