@@ -6,8 +6,10 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
+import io.whorl.api.Outcome;
 import io.whorl.api.PartialFailureException;
 import io.whorl.api.ReadOptions;
+import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.raw.RawBucket;
@@ -23,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Writes entries to a bucket of a running cluster. */
 public interface BucketWriter {
@@ -39,7 +42,10 @@ public interface BucketWriter {
                         values -> new ValueBucketWriter(
                                 values.with(reading(options)), options, keepsExisting, cluster::clusterTime),
                         counters -> new CounterBucketWriter(
-                                counters.with(reading(options)), keepsExisting, cluster::clusterTime));
+                                counters.with(reading(options)),
+                                options.replicas(),
+                                keepsExisting,
+                                cluster::clusterTime));
     }
 
     /** Like {@link #of}, for a caller that records its progress: a power loss does not undo what has been written. */
@@ -49,7 +55,10 @@ public interface BucketWriter {
                         values -> new ValueBucketWriter(
                                 values.with(reading(options)), options, keepsExisting, cluster::clusterTime),
                         counters -> new CounterBucketWriter(
-                                counters.with(reading(options)), keepsExisting, cluster::clusterTime));
+                                counters.with(reading(options)),
+                                options.replicas(),
+                                keepsExisting,
+                                cluster::clusterTime));
     }
 
     /** A fallback node, or a replica that is behind, would report a key as absent, and its value would be replaced. */
@@ -166,7 +175,7 @@ public interface BucketWriter {
         }
     }
 
-    record CounterBucketWriter(Counters<ByteBuffer> counters, boolean keepsExisting, InstantSource clock)
+    record CounterBucketWriter(Counters<ByteBuffer> counters, int replicas, boolean keepsExisting, InstantSource clock)
             implements BucketWriter {
         /** Concurrent adds share one sync. */
         private static final int MAX_IN_FLIGHT = 128;
@@ -176,36 +185,44 @@ public interface BucketWriter {
             int written = 0;
             for (int from = 0; from < entries.size(); from += MAX_IN_FLIGHT) {
                 List<BackupEntry> group = entries.subList(from, Math.min(entries.size(), from + MAX_IN_FLIGHT));
+                Set<ByteBuffer> uncertain = ConcurrentHashMap.newKeySet();
                 List<CompletableFuture<Optional<Boolean>>> attempts = group.stream()
-                        .map(entry -> startWrite(entry).handle((isWritten, failure) -> Optional.ofNullable(isWritten)))
+                        .map(entry -> startWrite(entry, uncertain)
+                                .handle((isWritten, failure) -> Optional.ofNullable(isWritten)))
                         .toList();
                 for (int i = 0; i < group.size(); i++) {
                     BackupEntry entry = group.get(i);
                     boolean isWritten =
-                            attempts.get(i).join().orElseGet(() -> RequestRetrier.retry(() -> write(entry)));
+                            attempts.get(i).join().orElseGet(() -> RequestRetrier.retry(() -> write(entry, uncertain)));
                     written += isWritten ? 1 : 0;
                 }
             }
             return written;
         }
 
-        private CompletableFuture<Boolean> startWrite(BackupEntry entry) {
+        private CompletableFuture<Boolean> startWrite(BackupEntry entry, Set<ByteBuffer> uncertain) {
             ByteBuffer key = ByteBuffer.wrap(entry.key());
-            return counters.async().get(key).thenCompose(current -> startAdd(entry, current));
+            return counters.async().get(key).thenCompose(current -> startAdd(entry, current, uncertain));
         }
 
-        /** Reads the counter on every attempt, because an add that failed may still have been applied. */
-        private boolean write(BackupEntry entry) {
+        /**
+         * Reads the counter on every attempt. After an add with an unknown outcome it reads all replicas, because the add may be
+         * stored only on its coordinator, and would count a second time when that node returns.
+         */
+        private boolean write(BackupEntry entry, Set<ByteBuffer> uncertain) {
+            ByteBuffer key = ByteBuffer.wrap(entry.key());
+            Counters<ByteBuffer> reader = uncertain.contains(key)
+                    ? counters.with(ReadOptions.quorum(replicas).strict())
+                    : counters;
             try {
-                return startAdd(entry, counters.get(ByteBuffer.wrap(entry.key())))
-                        .join();
+                return startAdd(entry, reader.get(key), uncertain).join();
             } catch (CompletionException e) {
                 throw e.getCause() instanceof RuntimeException cause ? cause : e;
             }
         }
 
         /** Adds what the counter lacks. The result is false if the entry is skipped. */
-        private CompletableFuture<Boolean> startAdd(BackupEntry entry, long current) {
+        private CompletableFuture<Boolean> startAdd(BackupEntry entry, long current, Set<ByteBuffer> uncertain) {
             boolean expires = entry.expiry() > 0;
             long remainingMillis = Math.min(entry.expiry() - clock.millis(), MAX_TIME_TO_LIVE.toMillis());
             if (expires && remainingMillis <= 0 || keepsExisting && current != 0) {
@@ -217,7 +234,14 @@ public interface BucketWriter {
                 return CompletableFuture.completedFuture(true);
             }
             Counters<ByteBuffer> target = expires ? counters.expireAfter(Duration.ofMillis(remainingMillis)) : counters;
-            return target.async().add(ByteBuffer.wrap(entry.key()), difference).thenApply(added -> true);
+            ByteBuffer key = ByteBuffer.wrap(entry.key());
+            return target.async().add(key, difference).thenApply(added -> true).whenComplete((added, failure) -> {
+                if (failure != null
+                        && failure.getCause() instanceof WhorlException cause
+                        && cause.outcome() != Outcome.NOT_APPLIED) {
+                    uncertain.add(key);
+                }
+            });
         }
     }
 }
