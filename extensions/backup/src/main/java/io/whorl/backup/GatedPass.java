@@ -178,16 +178,23 @@ final class GatedPass {
     }
 
     private void rewrite(int bucket, int part, TransactionGate gate) throws IOException {
+        Runnable keepClosed = () -> {
+            if (!gate.keepClosed()) {
+                throw new GateLostException();
+            }
+        };
+        // Most parts of a small bucket are empty, and creating their files would take longer than listing them.
+        if (full.isEmpty()
+                && !buckets.get(bucket).files().containsKey(part)
+                && RegisterRefresh.isEmpty(registers.get(bucket), part, keepClosed)) {
+            return;
+        }
         String name = buckets.get(bucket).name();
         Path file = BackupManifest.file(directory, bucket, part);
         EntrySource stored = buckets.get(bucket).files().containsKey(part) ? PartFile.source(file) : entries -> {};
         EntrySource saved =
                 full.map(base -> base.fillUnchanged(name, part, stored)).orElse(stored);
-        EntrySource current = RegisterRefresh.of(registers.get(bucket), part, saved, () -> {
-            if (!gate.keepClosed()) {
-                throw new GateLostException();
-            }
-        });
+        EntrySource current = RegisterRefresh.of(registers.get(bucket), part, saved, keepClosed);
         EntrySource source =
                 full.map(base -> base.omitUnchanged(name, part, current)).orElse(current);
         rewritten.add(new RewrittenPart(bucket, part, PartFile.write(file, source)));

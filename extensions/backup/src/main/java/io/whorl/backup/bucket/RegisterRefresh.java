@@ -58,6 +58,11 @@ public final class RegisterRefresh {
         });
     }
 
+    /** Returns true if a part has no registers now. */
+    public static boolean isEmpty(RawRegisters registers, int part, Runnable onProgress) {
+        return !new RegisterRefresh(registers, part, onProgress, entry -> {}).hasListed();
+    }
+
     /** Adds the listed registers up to a saved one. If the saved register is not listed, it has been removed. */
     private void advanceTo(BackupEntry saved) {
         while (hasListed() && Arrays.compareUnsigned(listed.element().key(), saved.key()) <= 0) {
