@@ -114,7 +114,11 @@ class SoakTest {
             assertThat(excesses).isEmpty();
             mirror.awaitCurrent(Waits.LIMIT);
             assertThat(workload.problems()).isEmpty();
-            assertThat(nodes).extracting(node -> ask(node, "problems")).containsOnly("problems []");
+            // A node that has just restarted may not have its share of the group yet.
+            for (ChildProcess node : nodes) {
+                Waits.await("all features have worked")
+                        .until(() -> ask(node, "problems").equals("problems []"));
+            }
         }
     }
 
