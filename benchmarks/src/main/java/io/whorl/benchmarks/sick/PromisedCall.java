@@ -5,6 +5,8 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.Registers;
+import io.whorl.api.WriteOptions;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +37,10 @@ record PromisedCall(String name, LatencyPromise promise) {
         Bucket<String, String> values = whorl.bucket("values", Codec.utf8(), Codec.utf8());
         Counters<String> counters = whorl.counters("counters", Codec.utf8());
         Registers<String, Long> registers = whorl.registers("registers", Codec.utf8(), Codec.int64());
+        // The nodes are still cold.
+        Bucket<String, String> loader = values.with(WriteOptions.quorum(2).timeout(Duration.ofMinutes(1)));
         for (String use : List.of("get", "delete", "update")) {
-            values.putAll(IntStream.range(0, FixedRateCalls.KEYS)
+            loader.putAll(IntStream.range(0, FixedRateCalls.KEYS)
                     .boxed()
                     .collect(Collectors.toMap(key -> caller + use + key, key -> VALUE)));
         }
