@@ -145,16 +145,20 @@ final class UpdateChain {
 
     /**
      * Returns true if another replica's subtotal has vanished since the latest add, as it does in a delete. If a carry
-     * remains, the cause was a fold.
+     * remains without its offset, the cause was a fold.
      */
     boolean hasLostSubtotal(Record counter) {
-        if (counter.siblings().stream().anyMatch(Subtotal::isOfFold)) {
+        if (hasOrigin(counter, Subtotal.CARRY) && !hasOrigin(counter, Subtotal.OFFSET)) {
             return false;
         }
         return subtotals.stream()
                 .mapToLong(subtotal -> Subtotal.of(subtotal).origin())
                 .filter(owner -> owner != Subtotal.FALLBACK && owner == CounterRestart.untagged(owner))
-                .anyMatch(owner -> counter.siblings().stream()
-                        .noneMatch(other -> Subtotal.of(other).origin() == owner));
+                .anyMatch(owner -> !hasOrigin(counter, owner));
+    }
+
+    private static boolean hasOrigin(Record counter, long origin) {
+        return counter.siblings().stream()
+                .anyMatch(subtotal -> Subtotal.of(subtotal).origin() == origin);
     }
 }

@@ -133,7 +133,6 @@ final class CounterWriter {
      * Returns this replica's subtotals, newest first. A restart has no origin of its own, and is recognized by its dot.
      */
     private List<Sibling> ownSubtotals(Record stored, long origin) {
-
         List<Sibling> ownSubtotals = new ArrayList<>(1);
         for (Sibling sibling : stored.newestFirst()) {
             if (Subtotal.of(sibling).origin() == origin
