@@ -326,6 +326,7 @@ public final class History implements HostObserver {
                 && dot.actor().role() == ActorRole.REPLICA
                 && (keyed == null || !replica.isFromEarlierGeneration(host.index(), dot));
         if (isOwnDot) {
+            replica.onIssued(host.index(), dot);
             byte[] before = host.disk().originalRecord(StoredLayout.recordKey(replica.id, key));
             Record completed = new StoredRanges(host.disk(), replica).complete(key, StoredLayout.record(before));
             DotSet held =

@@ -33,6 +33,10 @@ public final class ReplicaHistory {
     private final DotSet[] erased;
     private final long[] incarnations;
     private final int[] generations;
+
+    /** For each host, the first dot with which its current replica has resumed an earlier actor, or null. */
+    private final Dot[] resumedAt;
+
     private final Supplier<RetiredIncarnations> retiredIncarnations;
     /** For each actor retirement, the dots of all actors retired so far that had been seen when it took place. */
     private final NavigableMap<Long, DotSet> retiredDots = new TreeMap<>();
@@ -51,6 +55,7 @@ public final class ReplicaHistory {
         this.erased = new DotSet[hosts];
         this.incarnations = new long[hosts];
         this.generations = new int[hosts];
+        this.resumedAt = new Dot[hosts];
         this.changeCounts = new int[hosts];
         this.rebuiltAt = new long[hosts];
         Arrays.fill(seen, DotSet.empty());
@@ -115,6 +120,7 @@ public final class ReplicaHistory {
     void startRebuild(int host, long incarnation, DotSet dots) {
         generations[host] = incarnations[host] == incarnation ? generations[host] + 1 : 1;
         incarnations[host] = incarnation;
+        resumedAt[host] = null;
         seen[host] = dots;
     }
 
@@ -151,7 +157,19 @@ public final class ReplicaHistory {
      * dot, and receives it from its peers again.
      */
     boolean isFromEarlierGeneration(int host, Dot dot) {
-        return incarnations[host] == dot.actor().incarnation() && dot.actor().generation() < generations[host];
+        Dot resumed = resumedAt[host];
+        boolean isResumed =
+                resumed != null && resumed.actor().equals(dot.actor()) && dot.counter() >= resumed.counter();
+        return !isResumed
+                && incarnations[host] == dot.actor().incarnation()
+                && dot.actor().generation() < generations[host];
+    }
+
+    /** Records that the host has issued a dot. One of an earlier generation resumes that actor. */
+    void onIssued(int host, Dot dot) {
+        if (isFromEarlierGeneration(host, dot)) {
+            resumedAt[host] = dot;
+        }
     }
 
     public KeyedEvent event(Dot dot) {
