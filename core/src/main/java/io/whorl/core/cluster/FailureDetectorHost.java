@@ -111,6 +111,7 @@ public final class FailureDetectorHost {
 
     /** @param closed true if the peer had announced that it would close */
     public void onDisconnected(NodeId peer, long incarnation, boolean closed) {
+        table.distances().onDisconnected(peer);
         if (closed) {
             detector.onShutdown(now(), peer, incarnation);
         } else {

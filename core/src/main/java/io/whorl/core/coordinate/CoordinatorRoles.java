@@ -178,7 +178,9 @@ public final class CoordinatorRoles {
 
     private boolean needsTakeover(OrderScope scope, BucketDefinition bucket, NodeId peer) {
         CoordinatorRole role = roles.get(scope);
+        // Two demoted nodes would take the role from each other for ever.
         if (isResigning
+                || shard.peers().isDemoted(shard.self())
                 || scope.local()
                 || bucket.options().counters()
                 || role.hasStopped(peer)

@@ -75,6 +75,7 @@ final class WatchedPeer {
     private volatile LatencyEstimate latency;
 
     private volatile long lastSampleNanos;
+    private volatile long sampledAt;
     private volatile long usualNanos;
     private volatile long roundTripNanos;
     private long lateNanos = Long.MAX_VALUE;
@@ -107,7 +108,7 @@ final class WatchedPeer {
     boolean onResponse(long number, long now) {
         WatchedRequest watched = request.get();
         if (watched != null && watched.number == number && request.compareAndSet(watched, null) && watched.isSample) {
-            addSample(now - watched.sentAt);
+            addSample(now - watched.sentAt, now);
         }
         return number == probe;
     }
@@ -118,7 +119,8 @@ final class WatchedPeer {
         }
     }
 
-    private void addSample(long nanos) {
+    private void addSample(long nanos, long now) {
+        sampledAt = now;
         roundTripNanos =
                 latency == null ? Math.min(nanos, PeerMonitor.SILENCE_NANOS) : Math.min(nanos, lastSampleNanos);
         lastSampleNanos = nanos;
@@ -163,7 +165,7 @@ final class WatchedPeer {
             setback = Setback.after(setback, lateProbes == 0, probeWaitedNanos, isStall, now);
         }
         lateProbes = isLate ? lateProbes + 1 : 0;
-        addSample(Math.min(now - probeBeganAt, probeWaitedNanos + PeerMonitor.TICK_NANOS));
+        addSample(Math.min(now - probeBeganAt, probeWaitedNanos + PeerMonitor.TICK_NANOS), now);
         endProbe();
     }
 
@@ -243,9 +245,9 @@ final class WatchedPeer {
         return now - connectedAt >= Setback.COLD_NANOS;
     }
 
-    /** Returns true if the next late probe may make the peer slow. */
+    /** Returns true if the next late probe may make the peer slow, or the other peers are due another sample. */
     boolean needsComparison() {
-        return lateProbes == MIN_LATE_PROBES - 1 && roundTripNanos >= REPORTED_NANOS;
+        return lateProbes % MIN_LATE_PROBES == MIN_LATE_PROBES - 1 && roundTripNanos >= REPORTED_NANOS;
     }
 
     /** A peer is slow only if at least half of the others are much faster. Otherwise this process may be the slow one. */
@@ -256,7 +258,10 @@ final class WatchedPeer {
     }
 
     private boolean isMuchSlowerThan(WatchedPeer other) {
-        return SLOW_FACTOR * Math.max(other.lastSampleNanos, other.probeWaitedNanos) < roundTripNanos;
+        // A peer that has just connected, or is closing, has no recent sample.
+        return other.latency != null
+                && sampledAt - other.sampledAt < MAX_UNANSWERED_NANOS + MIN_LATE_PROBES * roundTripNanos
+                && SLOW_FACTOR * Math.max(other.lastSampleNanos, other.probeWaitedNanos) < roundTripNanos;
     }
 
     boolean isSlow(long now) {

@@ -219,7 +219,7 @@ final class TransportListener implements Transport.Sink {
     public void onDisconnected(NodeId peer, long peerIncarnation) {
         connections.onDisconnected(peer, peerIncarnation);
         if (connections.incarnation(peer).isEmpty()) {
-            outbox.monitor().onDisconnected(peer);
+            outbox.forgetHealth(peer);
         }
         membershipHost.identityGuard().onDisconnected(peer, peerIncarnation);
         LOG.debug("Node {} has lost the connection to node {}", context.id(), peer);

@@ -64,6 +64,13 @@ final class Demotions {
         lane.execute(() -> demote(peer));
     }
 
+    /** Ends a demotion of which the next process of the peer would not know. */
+    void onDisconnected(NodeId peer) {
+        if (isDemoted(peer)) {
+            lane.execute(() -> change(copy -> copy.remove(peer)));
+        }
+    }
+
     private void demoteSelf(NodeId reporter) {
         Long previous = announcedAt.get(context.id());
         if (previous != null && lane.nanoTime() - previous < MIN_ANNOUNCEMENT_INTERVAL_NANOS) {

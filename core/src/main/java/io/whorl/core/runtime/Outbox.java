@@ -127,6 +127,12 @@ public final class Outbox implements PeerNetwork {
         return probes.demotions().isDemoted(node);
     }
 
+    /** Forgets the health of a peer whose last connection has ended. */
+    public void forgetHealth(NodeId peer) {
+        monitor().onDisconnected(peer);
+        probes.demotions().onDisconnected(peer);
+    }
+
     @Override
     public boolean isQuiet(NodeId peer, long nanos) {
         return !connections.hasMessageSince(peer, context.ports().cluster().nanoTime() - nanos);

@@ -23,6 +23,10 @@ public final class PeerDistances {
 
     private final Map<NodeId, Deque<Long>> samples = new TreeMap<>();
     private final Set<NodeId> wereNear = new TreeSet<>();
+
+    /** The members whose samples say nothing about their zones, because they have disconnected since. */
+    private final Set<NodeId> outdated = new TreeSet<>();
+
     private Function<NodeId, String> zoneOf;
 
     /** Never modified once it is published. */
@@ -33,6 +37,7 @@ public final class PeerDistances {
         zoneOf = zones;
         samples.keySet().retainAll(members);
         wereNear.retainAll(members);
+        outdated.retainAll(members);
         members.forEach(member -> samples.putIfAbsent(member, new ArrayDeque<>()));
         publish();
     }
@@ -44,6 +49,7 @@ public final class PeerDistances {
             if (nanos < MIN_DISTANT_NANOS) {
                 wereNear.add(member);
             }
+            outdated.remove(member);
             latest.addLast(nanos);
             if (latest.size() > SAMPLES) {
                 latest.removeFirst();
@@ -52,17 +58,24 @@ public final class PeerDistances {
         }
     }
 
+    /** Stops judging a zone by this member until its next probe. */
+    public void onDisconnected(NodeId member) {
+        if (samples.containsKey(member)) {
+            outdated.add(member);
+        }
+    }
+
     private void publish() {
         Map<NodeId, Long> current = new TreeMap<>();
         Map<String, Deque<Long>> fastest = new TreeMap<>();
         samples.forEach((member, latest) -> {
-            if (!latest.isEmpty()) {
+            if (!latest.isEmpty() && !outdated.contains(member)) {
                 fastest.merge(
                         zoneOf.apply(member), latest, (one, other) -> one.getLast() <= other.getLast() ? one : other);
             }
         });
         samples.forEach((member, latest) -> {
-            long nanos = latest.isEmpty() ? 0 : distanceOf(latest, fastest.get(zoneOf.apply(member)));
+            long nanos = latest.isEmpty() ? 0 : distanceOf(latest, fastest.getOrDefault(zoneOf.apply(member), latest));
             if (nanos >= MIN_DISTANT_NANOS) {
                 current.put(member, nanos);
             }

@@ -33,6 +33,18 @@ class PeerDistancesTest {
     }
 
     @Test
+    void a_disconnected_member_does_not_keep_its_zone_near() {
+        NodeId stopped = new NodeId(3);
+        distances.setMembersInOtherZones(Set.of(OTHER_ZONE, stopped), member -> "b");
+        measure(stopped, 1, 1, 1);
+        distances.onDisconnected(stopped);
+
+        measure(OTHER_ZONE, 80, 80, 80);
+
+        assertThat(distances.distanceNanos(OTHER_ZONE)).isEqualTo(80 * MILLISECOND);
+    }
+
+    @Test
     void a_slow_member_is_no_farther_away_than_the_rest_of_its_zone() {
         NodeId slow = new NodeId(3);
         NodeId far = new NodeId(4);

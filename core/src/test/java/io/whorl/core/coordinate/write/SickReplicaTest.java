@@ -88,6 +88,15 @@ class SickReplicaTest extends KeyRaceFixture {
         keepWriting(3_000);
 
         assertThat(coordinators()).containsExactly(third);
+
+        keepWriting(8_000);
+        world.sent.clear();
+        keepWriting(4_000);
+        assertThat(world.sent.stream()
+                        .filter(message -> message.is(OrderMessage.Claim.class))
+                        .count())
+                .as("further claims")
+                .isZero();
     }
 
     @Test
