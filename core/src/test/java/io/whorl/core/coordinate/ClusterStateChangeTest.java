@@ -244,6 +244,25 @@ class ClusterStateChangeTest extends MovingSlotFixture {
     }
 
     @Test
+    void a_forwarded_write_tries_no_further_node_once_its_bucket_is_dropped() {
+        startCluster(BucketOptions.defaults(), null);
+        ClusterState state = first.node.state().orElseThrow();
+        world.holds = message -> message.is(ReplicaMessage.Forward.class);
+        List<RecordingCallback<WriteResult>> puts = List.of(write(incoming, 1), write(others.get(0), 1));
+        world.run(5);
+        epochs.deliverStateToAll(
+                state.after(new ClusterChange.DropBucket(bucket.number())).state());
+
+        world.holds = message -> false;
+        world.release();
+        world.until(() -> puts.stream().allMatch(RecordingCallback::isDone));
+
+        assertThat(puts)
+                .allSatisfy(
+                        put -> assertThat(put.failure).isNotNull().asString().contains("dropped"));
+    }
+
+    @Test
     void a_request_uses_the_current_quorums_of_a_bucket_even_if_it_was_opened_with_older_ones() {
         startCluster(BucketOptions.defaults(), null);
         ClusterState state = first.node.state().orElseThrow();

@@ -483,6 +483,10 @@ public final class WriteForwarder
     private void onRejected(String reason) {
         rejections++;
         lastRejection = reason;
+        if (params.checkDropped(shard.state()).isPresent()) {
+            restart(); // fails the write, which would otherwise end as a hint that nothing can deliver
+            return;
+        }
         tryNext();
         // The awaited epoch may have arrived while the response was in flight, and there is no second notification.
         onStateChanged(shard.state());
