@@ -211,7 +211,7 @@ public final class PeerMonitor {
             WatchedPeer alternative = peer == best ? secondBest : best;
             boolean wasSilent = peer.isSilent();
             peer.setLateness(lateNanos(peer, alternative), alternative != null);
-            peer.compareWith(all);
+            peer.compareWith(all, now);
             if (peer.advance(now, ranNanos, isInUse)) {
                 probesAll |= !peer.isProbed() && peer.needsComparison();
                 probe(peer, now);
@@ -311,6 +311,12 @@ public final class PeerMonitor {
     public boolean isSlow(NodeId peer) {
         WatchedPeer watched = peers.get().get(peer);
         return watched != null && watched.isSlow(lane.nanoTime()) && prober.distanceNanos(peer) == 0;
+    }
+
+    /** Returns for how long the peer has been {@linkplain #isSlow slow}, or 0 if it is not. */
+    public long slowNanos(NodeId peer) {
+        WatchedPeer watched = peers.get().get(peer);
+        return watched != null && isSlow(peer) ? watched.slowNanos(lane.nanoTime()) : 0;
     }
 
     /** Returns true if requests for the partition should prefer another node. */

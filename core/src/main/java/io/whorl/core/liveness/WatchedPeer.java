@@ -70,6 +70,7 @@ final class WatchedPeer {
     private volatile int lateProbes;
 
     private volatile boolean isSlow;
+    private volatile long slowSince;
 
     /** Null until the first sample. Of two samples at the same instant, one may be lost. */
     private volatile LatencyEstimate latency;
@@ -251,7 +252,8 @@ final class WatchedPeer {
     }
 
     /** A peer is slow only if at least half of the others are much faster. Otherwise this process may be the slow one. */
-    void compareWith(Collection<WatchedPeer> all) {
+    void compareWith(Collection<WatchedPeer> all, long now) {
+        slowSince = isSlow ? slowSince : now;
         isSlow = lateProbes >= MIN_LATE_PROBES
                 && roundTripNanos >= REPORTED_NANOS
                 && 2 * all.stream().filter(this::isMuchSlowerThan).count() >= Math.max(1, all.size() - 1);
@@ -262,6 +264,10 @@ final class WatchedPeer {
         return other.latency != null
                 && sampledAt - other.sampledAt < MAX_UNANSWERED_NANOS + MIN_LATE_PROBES * roundTripNanos
                 && SLOW_FACTOR * Math.max(other.lastSampleNanos, other.probeWaitedNanos) < roundTripNanos;
+    }
+
+    long slowNanos(long now) {
+        return isSlow(now) ? now - slowSince : 0;
     }
 
     boolean isSlow(long now) {

@@ -21,8 +21,11 @@ final class CallAdmission {
     private static final AdmissionLimits LIMITS =
             new AdmissionLimits(16, 1_024, 8_192, 64L << 20, 65_536, 100_000_000L, 100_000_000L);
 
-    /** The admitted requests of one client do not delay a member by more than this for long. */
+    /** The admitted requests of one client do not delay a member by more than this once the limits have adapted. */
     static final long MAX_OWN_DELAY_NANOS = 2 * LIMITS.latencyNanos();
+
+    /** The time in which the limits adapt to an overload. */
+    static final long ADAPTATION_NANOS = 4_000_000_000L;
 
     private static final int MIN_FLOOD_REQUESTS = 64;
 

@@ -191,8 +191,9 @@ public final class MemberConnections implements Transport.Sink {
             return false;
         }
         return monitor.isStalling(member)
-                || monitor.silenceNanos(member) > 0
-                || (monitor.isSlow(member) && monitor.roundTripNanos(member) > CallAdmission.MAX_OWN_DELAY_NANOS)
+                || monitor.silenceNanos(member) > monitor.usualNanos(member)
+                || (monitor.slowNanos(member) > CallAdmission.ADAPTATION_NANOS
+                        && monitor.roundTripNanos(member) > CallAdmission.MAX_OWN_DELAY_NANOS)
                 || !(hasQueued || admission.isFlooding());
     }
 

@@ -34,7 +34,7 @@ class BusyClientTest {
             cluster.network().slow(List.of(world.home().host()), cluster.hosts().subList(0, 1), 400 * Kernel.MILLI);
 
             List<CompletableFuture<?>> puts = new ArrayList<>();
-            for (long key = 0; key < 3_000; key++) {
+            for (long key = 0; key < 8_000; key++) {
                 puts.add(values.put(key, key).toCompletableFuture());
                 // A burst fills the connection, and a steady load keeps it full.
                 if (key > 400) {
@@ -43,7 +43,7 @@ class BusyClientTest {
             }
             world.sleep(Duration.ofMillis(100));
 
-            assertThat(puts.subList(2_700, 3_000).stream()
+            assertThat(puts.subList(7_700, 8_000).stream()
                             .filter(put -> !put.isDone() || put.isCompletedExceptionally())
                             .count())
                     .isZero();
