@@ -123,7 +123,7 @@ public interface ClusterOperations extends ClusterPlans {
      * Limits the bandwidth of moves and repair on every node of the cluster, including the moves in progress. Each node
      * may receive this many bytes per second, and send as many. The limit is part of the cluster state, so it survives
      * restarts and applies to nodes that join later. It overrides each node's {@link WhorlBuilder#moveBandwidth}, and
-     * {@link NodeStatus#moveBandwidth} reports it. The first limit raises the cluster to level 8.
+     * {@link NodeStatus#moveBandwidth} reports it. The first limit raises a lower cluster level to 8.
      *
      * @param bytesPerSecond at least 1 MiB; empty to return every node to its own option
      * @throws ChangeRefusedException if the level must be raised, but a member is down or does not support it

@@ -372,7 +372,7 @@ public interface Bucket<K, V> {
      * therefore miss a write that has not arrived from another zone, and {@link #update} is atomic only within a zone.
      *
      * <p>A request throws {@link QuorumUnavailableException} if its zone has no replica of the key, or if half or more of
-     * them are known to be down. In a cluster that was bootstrapped without zones or by an older version, the first
+     * them are known to be down. In a cluster that an older version has left below level 8, the first
      * local write raises the cluster's level, for which every member must be upgraded and connected.
      *
      * @throws IllegalStateException if the node or client has no zone

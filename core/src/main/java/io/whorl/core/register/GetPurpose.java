@@ -45,6 +45,11 @@ public enum GetPurpose {
         return code;
     }
 
+    /** Returns true if the get only extends or ends a reservation. */
+    boolean maintainsReservation() {
+        return this == RENEW || this == RELEASE;
+    }
+
     /** Returns the purpose of an operation, which is {@link #PLAIN} for a change and for an unknown code. */
     static GetPurpose of(RegisterOperationType type, long expected) {
         if (type == RegisterOperationType.GET) {

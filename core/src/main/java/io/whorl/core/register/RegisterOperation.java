@@ -85,6 +85,11 @@ public record RegisterOperation(
         return GetPurpose.of(type, expected) == GetPurpose.NEEDS_AGE;
     }
 
+    /** Returns true if this is a get that only extends or ends a reservation. */
+    public boolean maintainsReservation() {
+        return priority != 0 && GetPurpose.of(type, expected).maintainsReservation();
+    }
+
     /** Returns this operation, marked as one that may have been sent before. */
     public RegisterOperation asRetry() {
         return new RegisterOperation(

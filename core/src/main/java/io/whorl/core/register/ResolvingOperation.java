@@ -13,7 +13,7 @@ final class ResolvingOperation implements Callback<RegisterResult> {
     private final RegisterCommand command;
     private final Callback<RegisterResult> callback;
 
-    private ResolvingOperation(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
+    ResolvingOperation(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
         this.context = context;
         this.command = command;
         this.callback = callback;
@@ -37,6 +37,10 @@ final class ResolvingOperation implements Callback<RegisterResult> {
     public void onSuccess(RegisterResult result) {
         if (!result.attributes().intent()) {
             callback.onSuccess(result);
+        } else if (command.priority() != 0 && command.purpose().maintainsReservation()) {
+            // A writer of an older release has executed a plain get. Resolving could abort the caller's own
+            // transaction.
+            callback.onSuccess(new RegisterResult(false, 0, null));
         } else if (command.type() == RegisterOperationType.GET) {
             context.resolveIntent(command, result, this);
         } else {

@@ -53,6 +53,9 @@ public final class ClusterLevel {
     /** Lets a transaction pass a spare gate. An older node would let a backup close only the main one. */
     public static final int SPARE_GATES = WRITE_ORDER;
 
+    /** Adds the gets that renew and release reservations. Members that support it accept them at any cluster level. */
+    public static final int RESERVATIONS = WRITE_ORDER;
+
     /** The highest level that this version supports. */
     public static final int LATEST = WRITE_ORDER;
 

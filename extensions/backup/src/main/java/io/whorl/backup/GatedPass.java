@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,10 +43,6 @@ final class GatedPass {
     private static final Duration MAX_GATE_WAIT = Duration.ofMinutes(2);
     private static final Duration GATE_POLL = Duration.ofMillis(200);
     private static final long PART_BUFFER_BYTES = 512 << 10;
-    private static final long HEAP_PER_KEY_BYTES = 1 << 10;
-
-    /** A file is compressed, and each replica sends its copy of a changed value. */
-    private static final long HEAP_PER_FILE_BYTE = 32;
 
     private final BucketOperations cluster;
     private final Path directory;
@@ -101,6 +98,7 @@ final class GatedPass {
     }
 
     private boolean runBehind(TransactionGate gate) throws IOException {
+        long bytesPerPart = bytesPerPart();
         for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
             try {
                 if (!close(gate)) {
@@ -113,7 +111,7 @@ final class GatedPass {
                 // A cluster that accepts no writes needs its backup all the more.
                 return inconsistent("it could not pause transactions: " + e.getMessage());
             }
-            if (rewriteAndOpen(gate)) {
+            if (rewriteAndOpen(gate, bytesPerPart)) {
                 replaceFiles();
                 return true;
             }
@@ -145,7 +143,7 @@ final class GatedPass {
     }
 
     /** Writes all parts under their temporary names. Returns true if the gate has stayed closed. */
-    private boolean rewriteAndOpen(TransactionGate gate) throws IOException {
+    private boolean rewriteAndOpen(TransactionGate gate, long bytesPerPart) throws IOException {
         rewritten.clear();
         List<Callable<Void>> tasks = new ArrayList<>();
         for (int bucket : registers.keySet()) {
@@ -156,7 +154,7 @@ final class GatedPass {
                     }));
         }
         try {
-            try (BackupWorkerPool workers = BackupWorkerPool.forRoundTrips("whorl-backup", bytesPerPart())) {
+            try (BackupWorkerPool workers = BackupWorkerPool.forRoundTrips("whorl-backup", bytesPerPart)) {
                 workers.run(tasks);
             }
             return gate.open();
@@ -167,14 +165,36 @@ final class GatedPass {
         }
     }
 
-    /** Estimates the heap that the largest part needs while it is rewritten. */
-    private long bytesPerPart() {
-        return PART_BUFFER_BYTES
-                + registers.keySet().stream()
-                        .flatMap(bucket -> buckets.get(bucket).files().values().stream())
-                        .mapToLong(part -> HEAP_PER_FILE_BYTE * part.bytes() + HEAP_PER_KEY_BYTES * part.keys())
-                        .max()
-                        .orElse(0);
+    /**
+     * Estimates the heap that the largest part needs while it is rewritten. It reads the files, because they are compressed,
+     * and those of a differential backup lack the unchanged values.
+     */
+    long bytesPerPart() throws IOException {
+        AtomicLong largest = new AtomicLong();
+        List<Callable<Void>> tasks = new ArrayList<>();
+        for (int bucket = 0; bucket < buckets.size(); bucket++) {
+            if (buckets.get(bucket).options().linearizable()) {
+                for (int part : buckets.get(bucket).files().keySet()) {
+                    EntrySource saved = saved(bucket, part);
+                    tasks.add(() -> {
+                        largest.accumulateAndGet(RegisterRefresh.estimateHeapBytes(saved), Math::max);
+                        return null;
+                    });
+                }
+            }
+        }
+        try (BackupWorkerPool workers = BackupWorkerPool.withHalfOfProcessors("whorl-backup")) {
+            workers.run(tasks);
+        }
+        return PART_BUFFER_BYTES + largest.get();
+    }
+
+    /** Returns the entries of a part that the first pass has saved, with all their values. */
+    private EntrySource saved(int bucket, int part) {
+        Path file = BackupManifest.file(directory, bucket, part);
+        EntrySource stored = buckets.get(bucket).files().containsKey(part) ? PartFile.source(file) : entries -> {};
+        return full.map(base -> base.fillUnchanged(buckets.get(bucket).name(), part, stored))
+                .orElse(stored);
     }
 
     private void rewrite(int bucket, int part, TransactionGate gate) throws IOException {
@@ -191,10 +211,7 @@ final class GatedPass {
         }
         String name = buckets.get(bucket).name();
         Path file = BackupManifest.file(directory, bucket, part);
-        EntrySource stored = buckets.get(bucket).files().containsKey(part) ? PartFile.source(file) : entries -> {};
-        EntrySource saved =
-                full.map(base -> base.fillUnchanged(name, part, stored)).orElse(stored);
-        EntrySource current = RegisterRefresh.of(registers.get(bucket), part, saved, keepClosed);
+        EntrySource current = RegisterRefresh.of(registers.get(bucket), part, saved(bucket, part), keepClosed);
         EntrySource source =
                 full.map(base -> base.omitUnchanged(name, part, current)).orElse(current);
         rewritten.add(new RewrittenPart(bucket, part, PartFile.write(file, source)));

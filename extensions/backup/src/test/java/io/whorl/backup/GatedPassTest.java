@@ -7,6 +7,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Registers;
 import io.whorl.backup.bucket.RegisterReader;
 import io.whorl.support.Waits;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -97,6 +98,22 @@ class GatedPassTest {
 
         assertThat(report.transactionsConsistent()).isTrue();
         assertRestoresTheCurrentState(differential);
+    }
+
+    @Test
+    void the_heap_estimate_counts_values_that_are_compressed_or_only_in_the_full_backup() throws IOException {
+        int valueBytes = 900_000;
+        node.registers("large", Codec.utf8(), Codec.bytes()).putIfAbsent("zeros", new byte[valueBytes]);
+        Path full = directory.resolve("full");
+        Path differential = directory.resolve("differential");
+        Backup.of(node).to(full);
+        Backup.of(node).since(full).to(differential);
+
+        for (Path backup : List.of(full, differential)) {
+            BackupManifest manifest = Backup.readFinishedManifest(backup);
+            GatedPass pass = new GatedPass(node, backup, FullBackup.of(backup, manifest), manifest.buckets());
+            assertThat(pass.bytesPerPart()).isGreaterThan(3L * valueBytes);
+        }
     }
 
     @Test

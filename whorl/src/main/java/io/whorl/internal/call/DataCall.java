@@ -501,6 +501,10 @@ public sealed interface DataCall<R> extends ClientCall<R> {
 
         @Override
         public int memberLevel() {
+            if (operation.maintainsReservation()) {
+                // An older member would execute a plain get, which can abort the caller's own pending transaction.
+                return ClusterLevel.RESERVATIONS;
+            }
             return operation.timeToLiveMillis() == 0 ? ClusterLevel.FIRST : ClusterLevel.TRANSACTIONS;
         }
 

@@ -10,6 +10,7 @@ import io.whorl.core.ring.TransactionBucket;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,10 +29,12 @@ public final class TransactionGate {
 
     private final Registers<byte[], byte[]> register;
     private final RequestDispatcher requests;
+    private final AtomicBoolean isRenewing = new AtomicBoolean();
 
     /** The version with which this object keeps the gate closed; 0 if it does not. */
-    private long version;
+    private volatile long version;
 
+    /** When the last renewal ended. On a slow network, a renewal takes longer than the interval. */
     private long renewedAt;
 
     /** The version with which {@link #tryClose} has last found the gate closed, and when it first found that version. */
@@ -73,33 +76,46 @@ public final class TransactionGate {
      * @throws io.whorl.api.AccessDeniedException if a client lacks the right {@code operate}
      */
     public synchronized boolean tryClose() {
-        renewedAt = requests.platform().nanoTime();
+        long now = requests.platform().nanoTime();
         version = 0;
         Change<byte[]> change = register.putIfAbsent(TransactionBucket.gateKey(), new byte[0]);
         long current = change.current().orElseThrow().version();
         if (current != foundVersion) {
             foundVersion = current;
-            foundAt = renewedAt;
-        } else if (renewedAt - foundAt >= TransactionBucket.GATE_TIMEOUT_NANOS) {
+            foundAt = now;
+        } else if (now - foundAt >= TransactionBucket.GATE_TIMEOUT_NANOS) {
             change = register.replace(TransactionBucket.gateKey(), current, new byte[0]);
         }
         version = versionOf(change);
+        renewedAt = requests.platform().nanoTime();
         return version != 0;
     }
 
-    /** Renews the gate if that is due. Returns false if the gate may have been open since {@link #tryClose}. */
-    public synchronized boolean keepClosed() {
-        long now = requests.platform().nanoTime();
-        if (version != 0 && now - renewedAt >= RENEWAL_INTERVAL_NANOS) {
-            renewedAt = now;
+    /**
+     * Renews the gate if that is due, but does not wait for the renewal of another thread. Returns false if a renewal has
+     * failed, so that the gate may have been open since {@link #tryClose}.
+     */
+    public boolean keepClosed() {
+        if (isRenewing.compareAndSet(false, true)) {
+            try {
+                renewIfDue();
+            } finally {
+                isRenewing.set(false);
+            }
+        }
+        return version != 0;
+    }
+
+    private synchronized void renewIfDue() {
+        if (version != 0 && requests.platform().nanoTime() - renewedAt >= RENEWAL_INTERVAL_NANOS) {
             try {
                 version = versionOf(register.replace(TransactionBucket.gateKey(), version, new byte[0]));
             } catch (WhorlException e) {
                 LOG.debug("The gate could not be renewed, and will time out", e);
                 version = 0;
             }
+            renewedAt = requests.platform().nanoTime();
         }
-        return version != 0;
     }
 
     /** Opens the gate. Returns true if it has been closed all the time since {@link #tryClose}. */

@@ -270,7 +270,9 @@ final class TransactionRequests implements AutoCloseable {
             committed = sendCommit(used, false, isContended);
             return committed;
         } finally {
-            if (isAdmitted) {
+            if (isAdmitted && requestNanos == before) {
+                requests.transactions().onCommitWithoutRequest(requestNanos, timeoutNanos);
+            } else if (isAdmitted) {
                 requests.transactions().onCommit(requestNanos - before, timeoutNanos, isBaseline && committed);
             }
         }

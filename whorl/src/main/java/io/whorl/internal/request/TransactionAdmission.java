@@ -9,8 +9,8 @@ import java.util.Set;
  * would therefore advance together, and reach their deadlines together with their work nearly done.
  *
  * <p>A transaction waits before its first request, in order of arrival, while too many others have a request in flight. It
- * never waits here again. A transaction that runs its body, or waits for a rival or a backup, causes no load and does not
- * count. Each slow commit lowers the limit by one, and each fast one raises it while transactions wait. Thread-safe.
+ * never waits here again. A transaction does not count while it runs its body, or after it has met a conflict or a backup.
+ * Each slow commit lowers the limit by one, and each fast one raises it while transactions wait. Thread-safe.
  */
 public final class TransactionAdmission {
     private static final int MIN_LIMIT = 8;
@@ -33,8 +33,15 @@ public final class TransactionAdmission {
     /** The mean duration of recent commits under little load. Admitting fewer transactions cannot shorten it. */
     private long unloadedNanos;
 
+    /** When a transaction was last admitted, or a request last ended. */
+    private long progressAt;
+
+    /** Until then, a slow commit outweighs fast reads. */
+    private long slowUntil;
+
     TransactionAdmission(Platform platform) {
         this.platform = platform;
+        this.slowUntil = platform.nanoTime();
     }
 
     /**
@@ -47,6 +54,7 @@ public final class TransactionAdmission {
         synchronized (this) {
             if (active < limit) {
                 active++;
+                progressAt = platform.nanoTime();
                 return true;
             }
             waiting.add(caller);
@@ -55,6 +63,7 @@ public final class TransactionAdmission {
         while (true) {
             long remaining = deadline - platform.nanoTime();
             synchronized (this) {
+                admitIfStalled();
                 if (!waiting.contains(caller)) {
                     return true;
                 }
@@ -63,7 +72,7 @@ public final class TransactionAdmission {
                     return false;
                 }
             }
-            platform.parkNanos(this, remaining);
+            platform.parkNanos(this, Math.min(remaining, MAX_TARGET_NANOS));
         }
     }
 
@@ -75,6 +84,7 @@ public final class TransactionAdmission {
     /** Records the end of a request. */
     public synchronized void leave() {
         active--;
+        progressAt = platform.nanoTime();
         admitWaiting();
     }
 
@@ -95,11 +105,33 @@ public final class TransactionAdmission {
                 limit = INITIAL_LIMIT + (int) (unloadedNanos / NANOS_PER_INITIAL_TRANSACTION);
             }
         }
-        long target = Math.max(2 * unloadedNanos, Math.min(MAX_TARGET_NANOS, timeoutNanos / TARGET_DIVISOR));
+        long target = targetNanos(timeoutNanos);
         if (nanos > target && 2 * active >= limit) {
             limit = Math.max(MIN_LIMIT, limit - 1);
+            slowUntil = platform.nanoTime() + nanos;
         } else if (nanos <= target && !waiting.isEmpty()) {
             limit++;
+            admitWaiting();
+        }
+    }
+
+    /** Adapts the limit to a transaction that only needed one read, which says little about the duration of commits. */
+    public synchronized void onCommitWithoutRequest(long readNanos, long timeoutNanos) {
+        if (platform.nanoTime() - slowUntil >= 0 && readNanos <= targetNanos(timeoutNanos)) {
+            onCommit(readNanos, timeoutNanos, false);
+        }
+    }
+
+    private long targetNanos(long timeoutNanos) {
+        return Math.max(2 * unloadedNanos, Math.min(MAX_TARGET_NANOS, timeoutNanos / TARGET_DIVISOR));
+    }
+
+    /** Under overload, requests keep ending. If none does, they wait for a rival or a silent partition, and cause no load. */
+    private void admitIfStalled() {
+        long now = platform.nanoTime();
+        if (!waiting.isEmpty() && now - progressAt >= Math.max(2 * unloadedNanos, MAX_TARGET_NANOS)) {
+            progressAt = now;
+            limit = active + MIN_LIMIT;
             admitWaiting();
         }
     }

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -21,6 +22,11 @@ import java.util.function.Supplier;
 public final class RegisterRefresh {
     /** The number of registers that are held in memory, so that the changed ones among them can be read together. */
     private static final int WINDOW = 64;
+
+    private static final long HEAP_PER_KEY_BYTES = 1 << 10;
+
+    /** Each replica sends its copy of a changed value, and a differential backup also reads the value of its full backup. */
+    private static final long COPIES_PER_VALUE = 8;
 
     private final RawRegisters registers;
     private final int part;
@@ -56,6 +62,15 @@ public final class RegisterRefresh {
             }
             refresh.flush();
         });
+    }
+
+    /** Estimates the heap that the refresh of a part needs, if its registers are about as large as the saved ones. */
+    public static long estimateHeapBytes(EntrySource saved) {
+        LongSummaryStatistics sizes = new LongSummaryStatistics();
+        saved.writeTo(entry -> sizes.accept(entry.key().length
+                + entry.values().stream().mapToLong(value -> value.length).sum()));
+        long windowBytes = Math.min(sizes.getSum(), WINDOW * Math.max(0, sizes.getMax()));
+        return HEAP_PER_KEY_BYTES * sizes.getCount() + COPIES_PER_VALUE * windowBytes;
     }
 
     /** Returns true if a part has no registers now. */

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
         name = "bandwidth",
         description = "Limits the data per second that each node receives, and sends, for moves and repair. The limit"
                 + " applies to moves in progress, survives restarts, and overrides the nodes' own option. The first"
-                + " limit raises the cluster to level 8. 'whorl status' shows the limit.",
+                + " limit raises a lower cluster level to 8. 'whorl status' shows the limit.",
         footer = {"", "Examples:", "  whorl bandwidth 50MB", "  whorl bandwidth default"})
 public final class BandwidthCommand extends ClusterCommand {
     @Parameters(paramLabel = "SIZE", description = "At least 1MB; or default, for each node's own option.")

@@ -1,0 +1,50 @@
+package io.whorl.internal.request;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.internal.platform.Platform;
+import java.lang.reflect.Proxy;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests an admission that is at its limit, with a clock that advances only while the caller waits. */
+class TransactionAdmissionTest {
+    private static final long SECOND = 1_000_000_000L;
+
+    private long now;
+    private Runnable whileWaiting = () -> {};
+    private final TransactionAdmission admission = new TransactionAdmission((Platform) Proxy.newProxyInstance(
+            Platform.class.getClassLoader(), new Class<?>[] {Platform.class}, (proxy, method, arguments) -> {
+                if (method.getName().equals("parkNanos")) {
+                    now += (Long) arguments[1];
+                    whileWaiting.run();
+                }
+                return now;
+            }));
+
+    @BeforeEach
+    void fill() {
+        for (int i = 0; i < 16; i++) {
+            assertThat(admission.admit(0)).isTrue();
+        }
+        assertThat(admission.admit(0)).isFalse();
+    }
+
+    @Test
+    void requests_that_all_hang_do_not_keep_another_transaction_out() {
+        assertThat(admission.admit(SECOND)).isTrue();
+    }
+
+    @Test
+    void fast_reads_raise_the_limit_only_while_no_commit_is_slow() {
+        admission.onCommit(2 * SECOND, 5 * SECOND, false);
+        whileWaiting = () -> {
+            admission.enter();
+            admission.leave();
+            admission.onCommitWithoutRequest(1_000, 5 * SECOND);
+        };
+
+        assertThat(admission.admit(SECOND)).isFalse();
+        assertThat(admission.admit(2 * SECOND)).isTrue();
+    }
+}
