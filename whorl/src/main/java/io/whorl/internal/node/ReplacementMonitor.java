@@ -31,6 +31,8 @@ final class ReplacementMonitor {
     /** Under constant writes, the peers may never be known to have all of them. */
     private static final int MAX_HAND_OVER_POLLS = 600;
 
+    private static final int POLLS_BEFORE_WARNING = 60;
+
     private final SelfReplacement replacement;
     private final NodeMonitor node;
     private final ReplicaSurvey survey;
@@ -38,6 +40,7 @@ final class ReplacementMonitor {
     private final Consumer<StorageException> stop;
     private boolean hasDamagedFiles = true;
     private int handOverPolls;
+    private int pollsForPeers;
     private volatile boolean started;
 
     ReplacementMonitor(SelfReplacement replacement, Node node, Lane lane, Consumer<StorageException> stop) {
@@ -84,7 +87,13 @@ final class ReplacementMonitor {
     /** A quarantined peer needs this node's replica for its rebuild, however long that takes. */
     private void stopIfHandedOver(List<LaneStatus> lanes, StorageException damage) {
         boolean isAhead = hasHints(node) || lanes.stream().anyMatch(ReplacementMonitor::hasWritesToPassOn);
-        if (!survey.arePeersIntact() || (isAhead && ++handOverPolls < MAX_HAND_OVER_POLLS)) {
+        boolean arePeersIntact = survey.arePeersIntact();
+        if (!arePeersIntact && ++pollsForPeers == POLLS_BEFORE_WARNING) {
+            LOG.warn(
+                    "The database of node {} cannot be repaired, but is not replaced while another member has damaged replicas too. Check the status of the members",
+                    node.id());
+        }
+        if (!arePeersIntact || (isAhead && ++handOverPolls < MAX_HAND_OVER_POLLS)) {
             lane.schedule(POLL_NANOS, this::poll);
         } else {
             stop.accept(damage);
@@ -115,11 +124,11 @@ final class ReplacementMonitor {
         }
     }
 
-    /** The damaged database stays until the rebuild has ended, unless the rebuild needs its space. */
+    /** The damaged database stays until the rebuild has ended, unless the rebuild needs its space. An absent member may be damaged. */
     private boolean mayDiscard(ClusterState state) {
         return node.dataLosses().isEmpty()
-                && (RebalanceProgress.isStable(state)
-                        || (node.isStorageFull() && RebuildMonitor.allMembersReachable(node, state)))
+                && (RebalanceProgress.isStable(state) || node.isStorageFull())
+                && RebuildMonitor.allMembersReachable(node, state)
                 && survey.arePeersIntact();
     }
 }
