@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -54,6 +55,8 @@ final class DamagedTables {
     /** How often a reported file was intact at a second read. */
     private final Map<String, Integer> falseAlarms = new HashMap<>();
 
+    private BooleanSupplier isReadOnly = () -> false;
+
     DamagedTables(
             Path directory,
             RocksHandles rocks,
@@ -69,7 +72,9 @@ final class DamagedTables {
                 new BackgroundCheck("whorl-storage-scrub-" + directory.getFileName(), CHECK_INTERVAL, this::check);
     }
 
-    void start() {
+    /** @param isReadOnly see {@link StallAwareWriter#isReadOnlyForLackOfSpace} */
+    void start(BooleanSupplier isReadOnly) {
+        this.isReadOnly = isReadOnly;
         boolean isScrubOverdue = scrubber.isOverdue(Instant.now());
         thread.start();
         if (new RepairedTables(rocks.database()).exist() || isScrubOverdue) {
@@ -121,6 +126,19 @@ final class DamagedTables {
         if (loss.failure() == null && pending.isEmpty()) {
             new RepairedTables(rocks.database()).rewrite(rocks, freeSpace, this::report);
             scrubber.scrub(Instant.now(), this::report);
+            reopenIfReadOnly();
+        }
+    }
+
+    /** RocksDB does not always resume after a file was cut short for lack of space, and its Java binding cannot make it. */
+    private void reopenIfReadOnly() {
+        try {
+            boolean hasSpace = hasSpaceToReopen(freeSpace.budget().tableBytes());
+            if (hasSpace && isReadOnly.getAsBoolean() && installer.install(Optional.empty())) {
+                LOG.info("Reopened {}, which had run out of space", rocks.database());
+            }
+        } catch (IOException | RocksDBException | StorageException e) {
+            LOG.warn("{} has run out of space, and could not be reopened: {}", rocks.database(), e.toString());
         }
     }
 

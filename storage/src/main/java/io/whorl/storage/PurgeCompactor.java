@@ -58,6 +58,9 @@ final class PurgeCompactor implements AutoCloseable {
     /** The margin is for the memtables that are flushed during a compaction. */
     private static final int FREE_BYTES_PER_STEP_BYTE = 2;
 
+    /** Bounds the waits of a writer whose disk is filling up with live data. */
+    private static final long MAX_LAST_SPARE_BYTES = 32 << 20;
+
     private final Path directory;
     private final RocksHandles rocks;
     private final FreeSpaceGuard space;
@@ -132,7 +135,14 @@ final class PurgeCompactor implements AutoCloseable {
         if (spareBytes / PACED_RESERVES < space.reserveBytes()) {
             pacer.pace(bytes, Math.max(urgentBytes, total(BACKLOG_PROPERTY)), spareBytes);
         }
-        pacer.holdWhile(this::isOutgrowingSpace);
+        pacer.holdWhile(() -> isOutgrowingSpace() || isOutrunningPurge());
+    }
+
+    /** Returns true if writes are about to be rejected, although the running purge may still free space. */
+    private boolean isOutrunningPurge() {
+        long missingBytes =
+                urgentBytes == 0 ? 0 : Math.min(MAX_LAST_SPARE_BYTES, space.reserveBytes() / 3) - space.spareBytes();
+        return missingBytes > 0 && missingBytes > temporaryBytes();
     }
 
     /**
@@ -234,9 +244,7 @@ final class PurgeCompactor implements AutoCloseable {
 
     private PurgeSlice nextOf(PurgePass pass) {
         boolean isShortOfSpace = space.spareBytes() < space.reserveBytes();
-        if (!isShortOfSpace) {
-            urgentBytes = 0;
-        }
+        urgentBytes = isShortOfSpace ? total(SST_BYTES_PROPERTY) : 0;
         return pass.next(isShortOfSpace).orElse(null);
     }
 

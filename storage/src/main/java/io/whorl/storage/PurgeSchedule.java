@@ -13,7 +13,8 @@ import java.time.Duration;
  *       so the purge waits for a pause in the drops. It then runs once for all of them, and does not compete with
  *       their streams. During a long move it stops waiting after ten times the minimum delay.
  *   <li><b>Space is short:</b> less than twice the reserve is free. A purge runs whenever writes have taken another
- *       half of the reserve. Once writes are rejected, it runs after every change.
+ *       half of the reserve, or half of the spare space if that is less.
+ *       Once writes are rejected, it runs after every change.
  * </ul>
  *
  * <p>Times are in nanoseconds, on any monotonic clock.
@@ -121,8 +122,9 @@ final class PurgeSchedule {
     }
 
     private boolean needsSpace(PurgeSample sample) {
+        long allowance = Math.min(peakSpareBytes, sample.reserveBytes()) / 2;
         return sample.spareBytes() < 0
-                || (sample.isShortOfSpace() && sample.spareBytes() <= peakSpareBytes - sample.reserveBytes() / 2);
+                || (sample.isShortOfSpace() && sample.spareBytes() <= peakSpareBytes - allowance);
     }
 
     /** Returns the bytes that have been dropped since the last successful purge began. */

@@ -122,7 +122,7 @@ public final class RocksStorageEngine implements StorageEngine {
             RocksStorageEngine engine = new RocksStorageEngine(database, memory, walSync);
             database.resources().push(engine.upkeep);
             engine.upkeep.start();
-            engine.damaged.start();
+            engine.damaged.start(engine.writer::isReadOnlyForLackOfSpace);
             return engine;
         } catch (RuntimeException | Error e) {
             database.close();

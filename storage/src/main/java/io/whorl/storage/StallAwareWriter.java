@@ -36,6 +36,7 @@ final class StallAwareWriter {
     private final StorageErrorTranslator errors;
     private volatile boolean stuck;
     private volatile boolean failed;
+    private volatile boolean ranOutOfSpace;
 
     StallAwareWriter(RocksHandles rocks, FreeSpaceGuard freeSpace, StorageErrorTranslator errors) {
         this.rocks = rocks;
@@ -61,6 +62,7 @@ final class StallAwareWriter {
             } catch (RocksDBException e) {
                 if (!isStall(e)) {
                     failed = true;
+                    ranOutOfSpace |= e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
                     throw e;
                 }
                 boolean stopped = rocks.db().getLongProperty(STOPPED) != 0;
@@ -87,6 +89,11 @@ final class StallAwareWriter {
         return failed;
     }
 
+    /** Returns true if RocksDB has run out of space, and has not resumed since. */
+    boolean isReadOnlyForLackOfSpace() {
+        return ranOutOfSpace && !probe();
+    }
+
     /** Returns true if RocksDB accepts writes, which it tests with an empty batch. Does not wait for a stall. */
     boolean probe() {
         try (WriteBatch empty = new WriteBatch()) {
@@ -100,7 +107,10 @@ final class StallAwareWriter {
 
     private void onWritten() {
         stuck = false;
-        failed = false;
+        if (failed) {
+            ranOutOfSpace = false;
+            failed = false;
+        }
     }
 
     private static boolean isStall(RocksDBException e) {

@@ -2,6 +2,7 @@ package io.whorl.storage;
 
 import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
@@ -31,7 +32,7 @@ class FullVolumeTest {
     private static final int VALUES = (VOLUME_MIB << 20) / VALUE_BYTES * 3 / 4;
 
     @ParameterizedTest
-    @ValueSource(strings = {"deletes", "drops", "foreign-file"})
+    @ValueSource(strings = {"deletes", "drops", "foreign-file", "no-byte-left"})
     void a_full_volume_accepts_puts_again(String scenario, @TempDir Path volume) throws Exception {
         Process process = StorageProcess.start(
                 FullVolumeTest.class, SmallVolume.mountedAt(volume, VOLUME_MIB), List.of(), scenario, volume);
@@ -47,6 +48,7 @@ class FullVolumeTest {
                 case "deletes" -> deleteKeys(engine);
                 case "drops" -> dropRanges(engine);
                 case "foreign-file" -> blockPurge(engine, volume.resolve("foreign"));
+                case "no-byte-left" -> failLogAndFlush(engine, volume.resolve("foreign"));
                 default -> throw new IllegalArgumentException(arguments[0]);
             }
         }
@@ -87,6 +89,30 @@ class FullVolumeTest {
         Files.delete(foreign);
         putWhenAccepted(engine, 0);
         await("the purge").until(() -> engine.purgeObstacle().isEmpty());
+    }
+
+    /** The first write after a full memtable starts a new log and a flush. RocksDB does not resume if both fail. */
+    private static void failLogAndFlush(StorageEngine engine, Path foreign) throws IOException {
+        byte[] large = new byte[1 << 20];
+        engine.apply(new WriteBatch().put(Space.META, key(0), large));
+        assertThatThrownBy(() -> {
+                    try (var out = Files.newOutputStream(foreign)) {
+                        while (true) {
+                            out.write(large);
+                        }
+                    }
+                })
+                .isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> engine.apply(new WriteBatch().put(Space.META, key(1), new byte[4 << 20])))
+                .hasMessageContaining("no space is left");
+        await("the purge").until(() -> engine.purgeObstacle().isPresent());
+
+        Files.delete(foreign);
+
+        await("space").until(engine::hasSpace);
+        engine.apply(put(2));
+        assertThat(engine.get(Space.META, key(0))).isEqualTo(large);
+        assertThat(engine.get(Space.META, key(1))).isNull();
     }
 
     /** Returns the number of values that were stored. */

@@ -62,8 +62,13 @@ class PurgeScheduleTest {
         assertThat(schedule.isDue(sample(2, 2, 99))).isTrue();
         schedule.onPurged(sample(2, 2, 99), true);
         assertThat(schedule.isDue(sample(3, 3, 90))).isFalse();
-        assertThat(schedule.isDue(sample(4, 4, 41))).isFalse();
-        assertThat(schedule.isDue(sample(5, 5, 40))).isTrue();
+        assertThat(schedule.isDue(sample(4, 4, 46))).isFalse();
+        assertThat(schedule.isDue(sample(5, 5, 45))).isTrue();
+        schedule.onPurged(sample(5, 5, 45), true);
+        assertThat(schedule.isDue(sample(6, 6, 40))).isFalse();
+        assertThat(schedule.isDue(sample(7, 7, 20)))
+                .as("before writes are rejected")
+                .isTrue();
     }
 
     @Test
