@@ -63,7 +63,8 @@ final class FreeSpaceGuard {
     }
 
     /**
-     * Sets the listener that a writer calls whenever it has found the reserve free. The listener receives the bytes
+     * Sets the listener that a writer calls whenever it has found the reserve free, and before it first rejects
+     * a write. The listener receives the bytes
      * written since the previous call, and may delay the writer.
      */
     void onChecked(LongConsumer listener) {
@@ -80,8 +81,14 @@ final class FreeSpaceGuard {
         if (reserveBytes == 0 || uncheckedBytes.addAndGet(bytes) < checkIntervalBytes) {
             return true;
         }
-        if (!isEnough()) {
-            return false; // The counter is not reset, so that the next call checks again.
+        if (rejecting || !isReserveAvailable()) {
+            if (!rejecting) {
+                // Space may be about to return: a compaction's input files lose their names before their blocks.
+                onChecked.accept(checkIntervalBytes);
+            }
+            if (!isEnough()) {
+                return false; // The counter is not reset, so that the next call checks again.
+            }
         }
         onChecked.accept(Math.min(uncheckedBytes.get(), checkIntervalBytes + bytes));
         uncheckedBytes.set(0);
@@ -112,10 +119,14 @@ final class FreeSpaceGuard {
         if (reserveBytes == 0) {
             return true;
         }
-        long free = freeBytes();
-        boolean enough = free >= reserveBytes || (!rejecting && isReserveInUseByCompaction(free));
+        boolean enough = isReserveAvailable();
         rejecting = !enough;
         return enough;
+    }
+
+    private boolean isReserveAvailable() {
+        long free = freeBytes();
+        return free >= reserveBytes || (!rejecting && isReserveInUseByCompaction(free));
     }
 
     /** Returns true if the last check has found too little space. */
