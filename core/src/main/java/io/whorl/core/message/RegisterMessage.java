@@ -30,14 +30,20 @@ public sealed interface RegisterMessage extends Message {
 
     /** The action that a replica is asked to perform. */
     enum RegisterReplicaAction {
-        /** Returns the replica's record of a register. */
+        /**
+         * Returns the replica's record of a register. The request may carry the digest of the requester's own record. The
+         * replica then returns a digest in place of the same or an older value.
+         */
         READ,
         /** Stores a record, unless the replica has a newer one. */
         STORE,
         /** Deletes the tombstone of a removed register, if the replica has exactly this record. */
         FORGET,
         /** Lists the registers after the given key, without their values. */
-        LIST
+        LIST,
+
+        /** Like {@link #STORE}, but the request carries only a digest, and the replica uses the value that it has. */
+        STORE_DIGEST
     }
 
     /**
@@ -49,7 +55,7 @@ public sealed interface RegisterMessage extends Message {
      *     which asks for no promise
      * @param swept the highest version of a deleted tombstone that the requester knows of
      * @param key the register's key; in a listing, an empty key starts at the first register
-     * @param record the record to store or delete, otherwise null
+     * @param record the record to store or delete, or a digest; otherwise null
      */
     record RegisterReplicaRequest(
             long request,
@@ -61,6 +67,11 @@ public sealed interface RegisterMessage extends Message {
             byte[] key,
             RegisterRecord record)
             implements RegisterMessage {
+        /** Returns this request with another action and record. */
+        public RegisterReplicaRequest with(RegisterReplicaAction otherTask, RegisterRecord otherRecord) {
+            return new RegisterReplicaRequest(request, replica, changed, term, swept, otherTask, key, otherRecord);
+        }
+
         @Override
         public long bytes() {
             return MessageSizes.MESSAGE + key.length + valueSize(record);
@@ -78,7 +89,10 @@ public sealed interface RegisterMessage extends Message {
         /** The replica cannot execute the request, because its disk is full or it has unreadable data. */
         UNABLE,
         /** The replica never received its initial data, because no node had it. It does not count toward a majority. */
-        LACKING
+        LACKING,
+
+        /** The replica has changed nothing, because it lacks the value of the digest that it was asked to store. */
+        VALUE_NEEDED
     }
 
     /**

@@ -108,6 +108,9 @@ public interface RegisterContext {
         return 0;
     }
 
+    /** Returns true if all replica nodes understand digests, and a value of this size is worth one. */
+    boolean prefersDigest(RegisterSlots slots, int valueBytes);
+
     /** Sends a message, possibly to this node itself. The message may be lost. */
     void send(NodeId to, RegisterMessage message);
 

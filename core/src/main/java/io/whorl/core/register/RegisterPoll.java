@@ -54,6 +54,10 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     private int bulkRetries;
     private boolean ended;
     private RegisterReplicaRequest request;
+    /** The request for the replicas that have not asked for the value; null if all get the value. */
+    private RegisterReplicaRequest digestRequest;
+
+    private Set<NodeId> needingValue = Collections.emptySet();
 
     /**
      * @param isEnough called after each response and each retry until it returns true; it may start the next step
@@ -73,7 +77,10 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         this.startedAt = context.now();
     }
 
-    /** Sends the request to all replicas. See {@link RegisterReplicaRequest} for the parameters. */
+    /**
+     * Sends the request to all replicas. See {@link RegisterReplicaRequest} for the parameters. For {@code STORE_DIGEST}, pass
+     * the whole record, which is sent to each replica that asks for it.
+     */
     void begin(
             ReplicaId id,
             Term term,
@@ -83,11 +90,20 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
             RegisterRecord record) {
         request = new RegisterReplicaRequest(
                 context.requests().add(this), id, slots.slotsEpoch(), term, purgedVersion, task, key, record);
+        if (task == RegisterReplicaAction.STORE_DIGEST) {
+            digestRequest = request.with(task, RecordDigests.of(record));
+            request = request.with(RegisterReplicaAction.STORE, record);
+        }
         sentAt = startedAt;
         resentAt = startedAt;
         for (NodeId replicaNode : replicaNodes) {
-            context.send(replicaNode, request);
+            send(replicaNode);
         }
+    }
+
+    private void send(NodeId replicaNode) {
+        context.send(
+                replicaNode, digestRequest == null || needingValue.contains(replicaNode) ? request : digestRequest);
     }
 
     /** Ends the poll. Further responses are ignored. */
@@ -113,8 +129,21 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         } else if (response.verdict() == RegisterReplicaStatus.DONE) {
             responses.put(from, response);
             endIfEnough();
+        } else if (response.verdict() == RegisterReplicaStatus.VALUE_NEEDED) {
+            sendValue(from);
         } else {
             onRejection.accept(response);
+        }
+    }
+
+    private void sendValue(NodeId replicaNode) {
+        needingValue = new LinkedHashSet<>(needingValue);
+        if (needingValue.add(replicaNode)) {
+            // The time until a replica is late counts from the sending of the value.
+            retries = 0;
+            sentAt = context.now();
+            resentAt = sentAt;
+            send(replicaNode);
         }
     }
 
@@ -149,7 +178,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
             resentAt = now;
             replicaNodes.stream()
                     .filter(replicaNode -> !responses.containsKey(replicaNode))
-                    .forEach(replicaNode -> context.send(replicaNode, request));
+                    .forEach(this::send);
         }
     }
 

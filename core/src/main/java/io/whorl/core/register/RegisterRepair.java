@@ -2,22 +2,25 @@ package io.whorl.core.register;
 
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.version.ByteKey;
 import java.util.function.Consumer;
 
 /**
  * Repairs a register on the replicas that lack it. The writer reads the register from a majority, and stores the newest
- * record again in its own term.
+ * record again in its own term. {@link RecordDigests} stand for the values that a node already has.
  */
 final class RegisterRepair implements WriterTask {
     private static final int MAX_RETRIES = 3;
 
+    private final RegisterContext context;
     private final TermWriter writer;
     private final ByteKey key;
     private final Consumer<RegisterRecord> onDone;
 
     /** @param onDone receives the stored record, or null if the register has none */
-    RegisterRepair(TermWriter writer, ByteKey key, Consumer<RegisterRecord> onDone) {
+    RegisterRepair(RegisterContext context, TermWriter writer, ByteKey key, Consumer<RegisterRecord> onDone) {
+        this.context = context;
         this.writer = writer;
         this.key = key;
         this.onDone = onDone;
@@ -30,11 +33,39 @@ final class RegisterRepair implements WriterTask {
 
     @Override
     public void begin() {
-        writer.poll(RegisterReplicaAction.READ, key.bytes(), null, poll -> {
+        RegisterRecord local = StorageFailure.getUnlessQuarantined(() -> writer.localRecord(key), failure -> null);
+        if (prefersDigest(local)) {
+            readUnlessKnown(local);
+        } else {
+            read(null, this::store);
+        }
+    }
+
+    private boolean prefersDigest(RegisterRecord record) {
+        return record != null && !record.isRemoved() && context.prefersDigest(writer.slots(), record.value().length);
+    }
+
+    private void readUnlessKnown(RegisterRecord local) {
+        RegisterRecord digest = RecordDigests.of(local);
+        read(digest, newest -> {
+            if (newest != null && RecordDigests.matches(newest, local)) {
+                store(local);
+            } else if (RecordDigests.covers(digest, newest)) {
+                // This node was not part of the majority, whose newest record may have come without its value.
+                read(null, this::store);
+            } else {
+                store(newest);
+            }
+        });
+    }
+
+    private void read(RegisterRecord digest, Consumer<RegisterRecord> onNewest) {
+
+        writer.poll(RegisterReplicaAction.READ, key.bytes(), digest, poll -> {
             if (!poll.isMajority()) {
                 return false;
             }
-            store(poll.newest());
+            onNewest.accept(poll.newest());
             return true;
         });
     }
@@ -46,7 +77,9 @@ final class RegisterRepair implements WriterTask {
     private void store(RegisterRecord newest) {
         RegisterRecord rewritten = newest == null ? null : newest.withTerm(writer.term());
         boolean[] released = new boolean[1];
-        writer.poll(RegisterReplicaAction.STORE, key.bytes(), rewritten, poll -> {
+        RegisterReplicaAction action =
+                prefersDigest(rewritten) ? RegisterReplicaAction.STORE_DIGEST : RegisterReplicaAction.STORE;
+        writer.poll(action, key.bytes(), rewritten, poll -> {
             if (poll.isMajority() && !released[0]) {
                 released[0] = true;
                 writer.cache(key, rewritten);

@@ -74,7 +74,7 @@ final class RegisterRepairQueue {
                 StorageFailure.getUnlessQuarantined(() -> writer.localRecord(repair.key), failure -> null);
         TransferWindow.WindowShare share =
                 window.reserve(keyBytes + (local == null ? lastValueBytes : valueBytes(local)), context.now());
-        writer.submit(new RegisterRepair(writer, repair.key, stored -> {
+        writer.submit(new RegisterRepair(context, writer, repair.key, stored -> {
             lastValueBytes = valueBytes(stored);
             window.complete(share, keyBytes + lastValueBytes, context.now());
             repair.onDone.run();

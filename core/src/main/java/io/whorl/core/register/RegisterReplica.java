@@ -208,6 +208,10 @@ final class RegisterReplica {
     }
 
     private RegisterReplicaResponse execute(RegisterReplicaRequest request) {
+        if (request.task() == RegisterReplicaAction.STORE_DIGEST) {
+            return storeDigest(request);
+        }
+
         Term term = request.term().compareTo(promised()) > 0 ? request.term() : promised();
         long purgedVersion = Math.max(promise.swept(), request.swept());
         if (request.task() == RegisterReplicaAction.LIST) {
@@ -236,8 +240,19 @@ final class RegisterReplica {
         } else {
             store(term, purgedVersion, null, null);
         }
-        return response(
-                request, RegisterReplicaStatus.DONE, request.task() == RegisterReplicaAction.READ ? current : null);
+        if (request.task() != RegisterReplicaAction.READ) {
+            return response(request, RegisterReplicaStatus.DONE, null);
+        }
+        boolean omitsValue = request.record() != null && RecordDigests.covers(request.record(), current);
+        return response(request, RegisterReplicaStatus.DONE, omitsValue ? RecordDigests.of(current) : current);
+    }
+
+    private RegisterReplicaResponse storeDigest(RegisterReplicaRequest request) {
+        RegisterRecord digest = request.record();
+        RegisterRecord current = stored.record(request.key());
+        return digest != null && RecordDigests.matches(digest, current)
+                ? execute(request.with(RegisterReplicaAction.STORE, current.withTerm(digest.term())))
+                : response(request, RegisterReplicaStatus.VALUE_NEEDED, null);
     }
 
     /**

@@ -329,12 +329,13 @@ final class TermWriter {
 
         /** Records what is left to do after a poll has ended. */
         void updateBacklog(RegisterPoll poll) {
-            if (record == null) {
+            if (record == null || task == RegisterReplicaAction.READ) {
                 return;
             }
-            if (task == RegisterReplicaAction.STORE && !poll.allResponded()) {
+            boolean isStore = task != RegisterReplicaAction.FORGET;
+            if (isStore && !poll.allResponded()) {
                 backlog.onMissed(new ByteKey(key));
-            } else if (slots.areAllComplete() && (task == RegisterReplicaAction.STORE || !poll.allResponded())) {
+            } else if (slots.areAllComplete() && (isStore || !poll.allResponded())) {
                 // A purge that a replica has missed is repeated.
                 backlog.onStoredByAll(new ByteKey(key), record);
             }

@@ -54,6 +54,9 @@ import org.slf4j.LoggerFactory;
  * lane.
  */
 public final class RegisterHost implements RegisterContext {
+    /** A smaller value takes fewer bytes than the messages that ask for it. */
+    private static final int MIN_DIGESTED_BYTES = 128;
+
     private static final Logger LOG = LoggerFactory.getLogger(RegisterHost.class);
 
     /**
@@ -334,6 +337,12 @@ public final class RegisterHost implements RegisterContext {
     @Override
     public boolean isSilent(NodeId peer) {
         return shard.peers().monitor().isSilent(peer);
+    }
+
+    @Override
+    public boolean prefersDigest(RegisterSlots partition, int valueBytes) {
+        return valueBytes >= MIN_DIGESTED_BYTES
+                && partition.replicaNodes().stream().allMatch(shard.peers()::supportsWriteOrder);
     }
 
     @Override

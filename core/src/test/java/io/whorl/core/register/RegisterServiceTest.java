@@ -147,6 +147,33 @@ class RegisterServiceTest {
     }
 
     @Test
+    void a_repair_sends_a_value_only_to_the_replica_that_lacks_it() {
+        TestWorld.SentMessage store = sentRequests(RegisterReplicaAction.STORE).get(0);
+        ReplicaId id = ((RegisterReplicaRequest) store.envelope().message()).replica();
+        byte[] older = WorldNode.bytes("a".repeat(10_000));
+        byte[] newer = WorldNode.bytes("b".repeat(10_000));
+        execute(new RegisterOperation(KEY, RegisterOperationType.REPLACE, version, version + 1, older, false));
+        world.run(1_000);
+        world.loses = message -> message.to() == store.to() && message.is(RegisterReplicaRequest.class);
+        execute(new RegisterOperation(KEY, RegisterOperationType.REPLACE, version, version + 1, newer, false));
+        world.run(1_000);
+
+        world.sent.clear();
+        world.loses = message -> false;
+        world.run(20_000);
+
+        assertThat(nodes)
+                .allSatisfy(node -> assertThat(new StoredRegisters(node.storage, id)
+                                .record(KEY)
+                                .value())
+                        .isEqualTo(newer));
+        assertThat(world.sent)
+                .filteredOn(sent -> sent.envelope().message().bytes() >= newer.length)
+                .extracting(TestWorld.SentMessage::to)
+                .containsExactly(store.to());
+    }
+
+    @Test
     void a_writer_that_is_never_idle_purges_its_tombstones_without_failing_an_operation() {
         TestWorld.SentMessage store = sentRequests(RegisterReplicaAction.STORE).get(0);
         ReplicaId id = ((RegisterReplicaRequest) store.envelope().message()).replica();

@@ -68,6 +68,12 @@ final class RegisterNode implements RegisterContext, StorageEngine, Lane {
         }
     }
 
+    /** Both kinds of repair are explored, although all values are small. */
+    @Override
+    public boolean prefersDigest(RegisterSlots slots, int valueBytes) {
+        return incarnation % 2 == 0;
+    }
+
     RegisterService registers() {
         return registers;
     }

@@ -69,10 +69,7 @@ public final class NarrowLinkScenario implements Scenario {
     @Override
     public void run(World world) throws InterruptedException {
         SplitMixRandom random = world.random("link");
-        // How often a join moves the slots of registers depends on the ring, so only a test with a fixed seed runs that
-        // work.
-        List<BackgroundWork> works = List.copyOf(EnumSet.complementOf(EnumSet.of(BackgroundWork.REGISTERS)));
-        run(world, random.pick(works), random.pick(BANDWIDTHS), random.pick(VALUE_SIZES));
+        run(world, random.pick(List.of(BackgroundWork.values())), random.pick(BANDWIDTHS), random.pick(VALUE_SIZES));
     }
 
     void run(World world, BackgroundWork work, long bytesPerSecond, int valueBytes) throws InterruptedException {
@@ -180,8 +177,7 @@ public final class NarrowLinkScenario implements Scenario {
         check(
                 link,
                 work,
-                // Each of the three slots of a partition may move, and each move stores its registers again.
-                work == BackgroundWork.REGISTERS ? 3L * TOTAL_BYTES : TOTAL_BYTES,
+                TOTAL_BYTES,
                 cluster.node(joiner.index()),
                 () -> cluster.registry()
                         .newestState()

@@ -2,7 +2,6 @@ package io.whorl.testkit.simulation.product.scenarios;
 
 import io.whorl.testkit.simulation.product.VirtualTime;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -10,15 +9,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("background")
 class NarrowLinkScenarioTest {
     @ParameterizedTest
-    @EnumSource(names = "REGISTERS", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource
     void background_work_ends_on_one_megabit_and_leaves_room_for_reads(NarrowLinkScenario.BackgroundWork work) {
         VirtualTime.run(world -> new NarrowLinkScenario().run(world, work, 125_000, 10_000));
-    }
-
-    @Test
-    void registers_reach_a_new_node_without_flooding_its_link() {
-        VirtualTime.run(world ->
-                new NarrowLinkScenario().run(world, NarrowLinkScenario.BackgroundWork.REGISTERS, 500_000, 10_000));
     }
 
     @ParameterizedTest
