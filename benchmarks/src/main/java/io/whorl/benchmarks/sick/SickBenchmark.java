@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 public final class SickBenchmark {
     /** The options and their defaults. */
-    public static final String DEFAULTS = "--runs 3 --seconds 8 --warmup 20 --rate 8"
+    public static final String DEFAULTS = "--runs 3 --seconds 12 --warmup 20 --rate 8"
             + " --faults healthy,restart,slow,frozen,hanging-disk,stuttering --output target/sick";
 
     private static final long POLL_MILLIS = 100;

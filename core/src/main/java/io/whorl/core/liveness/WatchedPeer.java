@@ -28,7 +28,7 @@ final class WatchedPeer {
     private static final int MAX_SAMPLE_FACTOR = 4;
 
     /** A peer is slow only after this many consecutive late probes. The other peers are sampled before the last one. */
-    private static final int MIN_LATE_PROBES = 3;
+    private static final int MIN_LATE_PROBES = 2;
 
     private static final int SLOW_FACTOR = 4;
 
@@ -248,7 +248,7 @@ final class WatchedPeer {
 
     /** Returns true if the next late probe may make the peer slow, or the other peers are due another sample. */
     boolean needsComparison() {
-        return lateProbes % MIN_LATE_PROBES == MIN_LATE_PROBES - 1 && roundTripNanos >= REPORTED_NANOS;
+        return lateProbes % MIN_LATE_PROBES == MIN_LATE_PROBES - 1 && lastSampleNanos >= REPORTED_NANOS;
     }
 
     /** A peer is slow only if at least half of the others are much faster. Otherwise this process may be the slow one. */
