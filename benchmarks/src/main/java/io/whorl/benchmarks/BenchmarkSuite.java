@@ -35,7 +35,10 @@ enum BenchmarkSuite {
     /** The main class is in the module {@code peers}, which depends on this one. */
     YCSB("io.whorl.benchmarks.peers.ycsb.YcsbSuite"),
 
-    /** Also in {@code peers}. The optimizing compilers of so many JVMs would take the cores that those share. */
+    /** Also in {@code peers}. */
+    LIGHT("io.whorl.benchmarks.peers.light.LightSuite"),
+
+    /** Also in {@code peers}. Five JVMs share the cores, which their optimizing compilers would occupy. */
     SICK("io.whorl.benchmarks.peers.ycsb.SickSuite", "-Xmx1g", "-XX:TieredStopAtLevel=1"),
     /** The options are a comma-separated list of dimensions, and {@code quick} to skip the large sizes. */
     GROWTH(GrowthBenchmark.class),
@@ -94,7 +97,7 @@ enum BenchmarkSuite {
 
     /** Returns true if the suite needs the libraries of the other stores on its class path. */
     boolean needsPeers() {
-        return this == QUICK || this == YCSB || this == SICK;
+        return this == QUICK || this == YCSB || this == LIGHT || this == SICK;
     }
 
     /**

@@ -21,7 +21,7 @@ class BenchmarkSuiteTest {
     void only_the_comparisons_need_the_other_stores() {
         assertThat(BenchmarkSuite.values())
                 .filteredOn(BenchmarkSuite::needsPeers)
-                .containsExactly(BenchmarkSuite.QUICK, BenchmarkSuite.YCSB, BenchmarkSuite.SICK);
+                .containsExactly(BenchmarkSuite.QUICK, BenchmarkSuite.YCSB, BenchmarkSuite.LIGHT, BenchmarkSuite.SICK);
     }
 
     @Test

@@ -76,6 +76,11 @@ public final class ChildJvm implements AutoCloseable {
         return ResourceUsage.cpuMillis(process.toHandle());
     }
 
+    /** Returns how often the JVM's live threads were scheduled, apart from the JIT compiler's. Needs Linux, or returns 0. */
+    public long wakeUps() throws IOException {
+        return ResourceUsage.wakeUps(runningPid());
+    }
+
     /** Returns the id of the process. Fails if the process has exited, because another one may then have its id. */
     long runningPid() throws IOException {
         checkAlive();

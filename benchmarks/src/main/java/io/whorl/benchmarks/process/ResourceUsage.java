@@ -25,6 +25,12 @@ public record ResourceUsage(long cpuMillis, long compilerMillis, long compaction
     /** The position of the user time among the fields after the thread's name; the system time follows it. */
     private static final int USER_TIME_FIELD = 11;
 
+    /** The position of the number of time slices in a thread's {@code schedstat}. */
+    private static final int TIME_SLICES_FIELD = 2;
+
+    /** Linux truncates the names of threads. */
+    private static final String COMPILER_NAME = " CompilerThre";
+
     /** Returns what a running process has used since it started. */
     public static ResourceUsage of(ProcessHandle process) throws IOException {
         long cpuMillis = cpuMillis(process);
@@ -34,23 +40,37 @@ public record ResourceUsage(long cpuMillis, long compilerMillis, long compaction
         }
         List<String> threads;
         try (Stream<Path> tasks = Files.list(proc.resolve("task"))) {
-            threads = tasks.map(ResourceUsage::readThread).toList();
+            threads = tasks.map(task -> readThread(task, "stat")).toList();
         }
         long writtenBytes = Files.readAllLines(proc.resolve("io")).stream()
                 .filter(line -> line.startsWith("write_bytes:"))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                 .sum();
         return new ResourceUsage(
-                cpuMillis, threadMillis(threads, " CompilerThre"), threadMillis(threads, "(rocksdb:"), writtenBytes);
+                cpuMillis, threadMillis(threads, COMPILER_NAME), threadMillis(threads, "(rocksdb:"), writtenBytes);
     }
 
     static long cpuMillis(ProcessHandle process) {
         return process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis();
     }
 
-    private static String readThread(Path task) {
+    static long wakeUps(long pid) throws IOException {
+        Path threads = Path.of("/proc", String.valueOf(pid), "task");
+        if (!Files.exists(threads)) {
+            return 0;
+        }
+        try (Stream<Path> tasks = Files.list(threads)) {
+            return tasks.filter(task -> !readThread(task, "comm").contains(COMPILER_NAME))
+                    .map(task -> readThread(task, "schedstat").strip().split(" "))
+                    .filter(fields -> fields.length > TIME_SLICES_FIELD)
+                    .mapToLong(fields -> Long.parseLong(fields[TIME_SLICES_FIELD]))
+                    .sum();
+        }
+    }
+
+    private static String readThread(Path task, String file) {
         try {
-            return Files.readString(task.resolve("stat"));
+            return Files.readString(task.resolve(file));
         } catch (IOException exited) {
             return "";
         }

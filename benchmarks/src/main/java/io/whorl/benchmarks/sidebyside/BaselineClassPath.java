@@ -14,7 +14,7 @@ import java.util.stream.Stream;
  * Builds the class path of a JVM that runs another build of Whorl. It has none of this build's classes, so a missing
  * module fails the run, instead of letting this build be compared with itself.
  */
-final class BaselineClassPath {
+public final class BaselineClassPath {
     private static final String MAIN_CLASS = EngineProcess.class.getName().replace('.', '/') + ".class";
 
     private BaselineClassPath() {}
@@ -24,7 +24,7 @@ final class BaselineClassPath {
      *
      * @throws IllegalArgumentException if the other build lacks its module {@code benchmarks}
      */
-    static String of(String otherBuild, String ownClassPath) {
+    public static String of(String otherBuild, String ownClassPath) {
         List<String> other = List.of(otherBuild.split(File.pathSeparator));
         if (other.stream().noneMatch(entry -> contains(entry, MAIN_CLASS))) {
             throw new IllegalArgumentException("--baseline must list the compiled modules of a build, including"

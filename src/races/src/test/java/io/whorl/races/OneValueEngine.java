@@ -7,7 +7,7 @@ import io.whorl.core.spi.StorageEngine.SyncCallback;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.storage.HeapStorageEngine;
 
-/** Stores one record and nothing else. A real engine has so many steps that few interleavings would reach the tested code. */
+/** Stores one record and nothing else. With a real engine, most interleavings would differ only within that engine. */
 public final class OneValueEngine implements StorageEngine {
     private final StorageEngine empty = new HeapStorageEngine();
     private volatile byte[] record;

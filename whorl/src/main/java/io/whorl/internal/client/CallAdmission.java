@@ -45,7 +45,7 @@ final class CallAdmission {
     }
 
     /**
-     * Returns true if so many requests are in flight to some member that a late response is probably queued behind them.
+     * Returns true if a late response is probably queued behind the requests that are in flight to one member.
      * That member's replication loads the others too.
      */
     boolean isFlooding() {

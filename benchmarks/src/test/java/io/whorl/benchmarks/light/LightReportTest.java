@@ -1,0 +1,33 @@
+package io.whorl.benchmarks.light;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class LightReportTest {
+    private final LightReport report = new LightReport();
+
+    @Test
+    void a_ratio_pairs_the_turns_of_each_round() {
+        addRounds(LightContender.WHORL, 100, 400, 900);
+        addRounds(LightContender.HAZELCAST, 50, 800, 450);
+
+        assertThat(report.text())
+                .contains("| low | whorl | 10.0 | 300.0 | 400.0 | 8.0 | 0.0 |")
+                .contains("| low | whorl / hazelcast | 1.00 | 1.00 | 2.00 | 1.00 | - |");
+    }
+
+    @Test
+    void divides_the_cost_of_many_buckets_by_that_of_few() {
+        addRounds(LightContender.WHORL, 100);
+        addRounds(LightContender.MANY_BUCKETS, 130);
+
+        assertThat(report.text()).contains("| whorl-50-buckets / whorl | 1.00 | 1.00 | 1.30 |");
+    }
+
+    private void addRounds(LightContender contender, double... cpuMicros) {
+        for (double micros : cpuMicros) {
+            report.add(LightLoad.LOW, contender, new LightTurn(10, 300, micros, 8, 0));
+        }
+    }
+}
