@@ -27,6 +27,9 @@ import java.util.stream.LongStream;
  *   <li>{@code failed}: a file that exists afterwards if and only if a guarantee was violated.
  * </ul>
  *
+ * <p>Whorl's own scenarios are among its tests. With only the testkit's jar on the class path, every seed runs the protocol
+ * alone.
+ *
  * <p>The exit code is 1 if a guarantee was violated.
  */
 public final class SimulationMain {
