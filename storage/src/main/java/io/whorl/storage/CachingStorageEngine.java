@@ -220,8 +220,8 @@ public final class CachingStorageEngine implements StorageEngine {
     }
 
     @Override
-    public boolean hasLostEntries(ReplicaId replica) {
-        return engine.hasLostEntries(replica);
+    public List<ReplicaId> replicasWithLostEntries() {
+        return engine.replicasWithLostEntries();
     }
 
     @Override

@@ -48,8 +48,8 @@ final class LossFence {
         return reasons.isEmpty();
     }
 
-    boolean contains(ReplicaId replica) {
-        return !isEmpty() && reasons.containsKey(replica);
+    List<ReplicaId> replicas() {
+        return reasons.keySet().stream().sorted().toList();
     }
 
     /** Throws if the key belongs to the records or dots of a fenced replica. */

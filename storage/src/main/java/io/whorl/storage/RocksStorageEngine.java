@@ -191,8 +191,8 @@ public final class RocksStorageEngine implements StorageEngine {
     }
 
     @Override
-    public boolean hasLostEntries(ReplicaId replica) {
-        return fence.contains(replica);
+    public List<ReplicaId> replicasWithLostEntries() {
+        return fence.replicas();
     }
 
     /** Free space is not sufficient: after RocksDB has failed to write a file, it needs much more to resume. */

@@ -56,7 +56,7 @@ class TableRepairTest {
             awaitGone(file);
 
             for (int i = 0; i < KEYS; i += 100) {
-                assertThat(engine.hasLostEntries(replica(i)))
+                assertThat(engine.replicasWithLostEntries().contains(replica(i)))
                         .isEqualTo(space != Space.HINTS && i / 100 == number / 100);
             }
             quarantine(engine, number);

@@ -1,4 +1,5 @@
 package io.whorl.testkit;
+import java.util.List;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
@@ -53,8 +54,8 @@ final class CrashableStorageEngine implements StorageEngine {
     }
 
     @Override
-    public boolean hasLostEntries(ReplicaId replica) {
-        return disk.hasLostEntries(replica);
+    public List<ReplicaId> replicasWithLostEntries() {
+        return disk.replicasWithLostEntries();
     }
 
     @Override

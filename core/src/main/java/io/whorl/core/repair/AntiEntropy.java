@@ -388,7 +388,8 @@ public final class AntiEntropy {
 
     /**
      * Returns, for each other zone, the number of dots that the lane's replicas have seen and none of their replica nodes
-     * in that zone is known to have. One member that is down therefore does not make its zone seem behind.
+     * in that zone is known to have. One member that is down therefore does not make its zone seem behind. A zone that
+     * lacks nothing may be absent.
      */
     public Map<String, Long> zoneLags() {
         Map<String, Long> lags = new TreeMap<>();
@@ -399,9 +400,9 @@ public final class AntiEntropy {
                 < 2) {
             return lags;
         }
-        exchanges.forEach((id, byPeer) -> {
+        for (LocalReplica local : active.all()) {
             Map<String, DotSet> missing = new TreeMap<>();
-            for (RepairExchange exchange : byPeer.values()) {
+            for (RepairExchange exchange : exchanges.get(local.replica().id()).values()) {
                 String zone = shard.state().zoneOf(exchange.peer());
                 if (exchange.isPeerReplicaNode() && !zone.equals(shard.state().zoneOf(shard.self()))) {
                     DotSet dots = missing.getOrDefault(zone, exchange.replica().seen());
@@ -409,7 +410,7 @@ public final class AntiEntropy {
                 }
             }
             missing.forEach((zone, dots) -> lags.merge(zone, dots.size(), Long::sum));
-        });
+        }
         return lags;
     }
 

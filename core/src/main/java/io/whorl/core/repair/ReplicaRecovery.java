@@ -1,4 +1,5 @@
 package io.whorl.core.repair;
+import io.whorl.core.spi.StorageEngine;
 
 import io.whorl.api.NodeEvent;
 import io.whorl.core.meter.Counter;
@@ -43,6 +44,7 @@ public final class ReplicaRecovery {
 
     private final ReplicaContext shard;
     private final AntiEntropy antiEntropy;
+    private final StorageEngine storage;
     private final Map<ReplicaId, Replica> replicas = new TreeMap<>();
     private final Map<ReplicaId, RecoveryProgress> recoveries = new TreeMap<>();
 
@@ -62,9 +64,10 @@ public final class ReplicaRecovery {
         }
     }
 
-    public ReplicaRecovery(ReplicaContext shard, AntiEntropy antiEntropy) {
+    public ReplicaRecovery(ReplicaContext shard, AntiEntropy antiEntropy, StorageEngine storage) {
         this.shard = shard;
         this.antiEntropy = antiEntropy;
+        this.storage = storage;
     }
 
     /** Adds an opened replica, and starts its recovery if it is behind. */
@@ -136,7 +139,12 @@ public final class ReplicaRecovery {
 
     /** Continues the recoveries that are not waiting for a response. Returns true if any replica is recovering. */
     public boolean runRound() {
-        List.copyOf(replicas.values()).forEach(replica -> replica.maintenance().quarantineIfEntriesLost());
+        for (ReplicaId id : storage.replicasWithLostEntries()) {
+            Replica replica = replicas.get(id);
+            if (replica != null) {
+                replica.maintenance().onEntriesLost();
+            }
+        }
         detectQuarantined();
         for (RecoveryProgress recovery : List.copyOf(recoveries.values())) {
             if (!recovery.stepScheduled) {

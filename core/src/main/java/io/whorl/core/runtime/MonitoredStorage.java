@@ -1,4 +1,5 @@
 package io.whorl.core.runtime;
+import java.util.List;
 
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
@@ -92,8 +93,8 @@ final class MonitoredStorage implements StorageEngine {
     }
 
     @Override
-    public boolean hasLostEntries(ReplicaId replica) {
-        return engine.hasLostEntries(replica);
+    public List<ReplicaId> replicasWithLostEntries() {
+        return engine.replicasWithLostEntries();
     }
 
     @Override

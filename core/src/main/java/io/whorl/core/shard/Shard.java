@@ -184,7 +184,7 @@ public final class Shard {
                 () -> nodeContext.moveBandwidth() / lanes,
                 options.get(NodeOptions.DOT_LOG_LIMIT));
         antiEntropy = new AntiEntropy(context, requestIds, repair, nodeContext.diskSpace()::isMemoryNearlyFull);
-        recovery = new ReplicaRecovery(context, antiEntropy);
+        recovery = new ReplicaRecovery(context, antiEntropy, storage);
         roster = new ReplicaRoster(
                 nodeContext, context, ownsPartition, replicas, directReads, antiEntropy, recovery, retirement);
         evictor = new Evictor(context, index, replicas, services.bucketUsages(), this::onQuarantine);

@@ -1,4 +1,5 @@
 package io.whorl.core.spi;
+import java.util.List;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageException.StorageErrorType;
@@ -82,11 +83,11 @@ public interface StorageEngine extends AutoCloseable {
     }
 
     /**
-     * Returns true if the engine has removed damaged entries of a replica, which has not been quarantined since. All reads
-     * of its records and dots fail until then. The call is cheap.
+     * Returns, in order, the replicas from which the engine has removed damaged entries, and which have not been quarantined
+     * since. All reads of their records and dots fail until then. The call is cheap.
      */
-    default boolean hasLostEntries(ReplicaId replica) {
-        return false;
+    default List<ReplicaId> replicasWithLostEntries() {
+        return List.of();
     }
 
     /** Returns why the engine cannot remove deleted data from its files, if it cannot. The call is cheap. */

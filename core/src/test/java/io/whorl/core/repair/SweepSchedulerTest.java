@@ -172,6 +172,26 @@ class SweepSchedulerTest {
     }
 
     @Test
+    void replicas_are_not_searched_until_they_get_a_value_that_expires() {
+        TestWorld world = new TestWorld(4);
+        WorldNode node = world.cluster(1).get(0);
+        BucketDefinition bucket = node.bucket("b", BucketOptions.defaults());
+        for (int key = 0; key < 40; key++) {
+            node.put(bucket, "k" + key, "lasts");
+        }
+        world.run(70_000);
+        int scansBefore = node.storage.scans;
+
+        world.run(60_000);
+        assertThat(node.storage.scans).isEqualTo(scansBefore);
+
+        node.write(bucket, "k1", Mutation.put(WorldNode.bytes("v"), node.node.clock().lower() + 1_000), 0);
+        world.run(190_000);
+        assertThat(node.storage.entries(Space.RECORDS)).hasSize(39);
+    }
+
+
+    @Test
     void a_briefly_missing_write_does_not_delay_the_sweep_by_a_minute() {
         TestWorld world = new TestWorld(4);
         for (int i = 0; i < 3; i++) {

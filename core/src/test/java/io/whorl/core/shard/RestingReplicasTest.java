@@ -1,4 +1,6 @@
 package io.whorl.core.shard;
+import io.whorl.api.NodeEvent;
+import io.whorl.core.ring.ReplicaId;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -57,6 +59,21 @@ class RestingReplicasTest {
 
         assertThat(missing.values(bucket, "k1", 1)).containsExactly("new");
     }
+
+    @Test
+    void a_resting_replica_is_rebuilt_when_the_engine_has_removed_entries_of_it() {
+        WorldNode damaged = nodes.get(2);
+        damaged.storage.withLostEntries = List.of(new ReplicaId(bucket.number(), 3));
+        world.until(() -> damaged.events.stream().anyMatch(NodeEvent.ReplicaInDoubt.class::isInstance));
+        damaged.storage.withLostEntries = List.of();
+        world.run(10_000);
+
+        assertThat(damaged.events)
+                .filteredOn(NodeEvent.ReplicaCaughtUp.class::isInstance)
+                .containsExactly(new NodeEvent.ReplicaCaughtUp("b", 3));
+        assertAllComeToRest();
+    }
+
 
     @Test
     void resting_replicas_repair_a_peer_that_has_restarted() {

@@ -1,4 +1,5 @@
 package io.whorl.core.testing;
+import io.whorl.core.ring.ReplicaId;
 
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
@@ -60,6 +61,9 @@ public final class TestStorage implements StorageEngine {
     /** True once the node has allowed a journal. */
     public boolean journalAllowed;
 
+    /** The replicas from which the storage reports to have removed damaged entries. */
+    public List<ReplicaId> withLostEntries = List.of();
+
     public TestStorage() {
         for (Space space : Space.values()) {
             spaces.put(space, new TreeMap<>());
@@ -89,6 +93,11 @@ public final class TestStorage implements StorageEngine {
     @Override
     public Optional<SpaceReserve> reserve() {
         return Optional.ofNullable(reserve);
+    }
+
+    @Override
+    public List<ReplicaId> replicasWithLostEntries() {
+        return withLostEntries;
     }
 
     @Override

@@ -1,4 +1,5 @@
 package io.whorl.benchmarks.sidebyside.contender;
+import java.util.List;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
@@ -65,8 +66,8 @@ final class CountingStorageEngine implements StorageEngine {
     }
 
     @Override
-    public boolean hasLostEntries(ReplicaId replica) {
-        return storage.hasLostEntries(replica);
+    public List<ReplicaId> replicasWithLostEntries() {
+        return storage.replicasWithLostEntries();
     }
 
     @Override

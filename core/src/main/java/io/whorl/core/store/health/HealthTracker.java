@@ -96,11 +96,6 @@ public final class HealthTracker {
         markStored = true;
     }
 
-    /** See {@link StorageEngine#hasLostEntries}. */
-    public boolean hasLostEntries() {
-        return storage.hasLostEntries(id);
-    }
-
     /**
      * Salvages up to {@code maxEntries} more entries. Returns false when the salvage is complete.
      *

@@ -24,6 +24,14 @@ public final class ExpiryIndex {
     private final StorageEngine storage;
 
     /**
+     * Never reset, because a batch with a new entry may not have been applied yet. Most buckets have no expiring values, and
+     * a sweep would otherwise open a cursor for each of their replicas.
+     */
+    private boolean mayHaveEntries;
+
+    private boolean hasReadEarliest;
+
+    /**
      * An entry of the index.
      *
      * @param minute when to check the key, in minutes since 1970
@@ -94,6 +102,7 @@ public final class ExpiryIndex {
 
     /** Adds an entry to the batch, so that the key is checked in the given minute since 1970. */
     public void schedule(byte[] key, int minute, WriteBatch batch) {
+        mayHaveEntries = true;
         batch.put(Space.META, ReplicaKeys.expiry(id, minute, key), EMPTY);
     }
 
@@ -120,6 +129,9 @@ public final class ExpiryIndex {
     }
 
     private List<DueKey> entries(byte[] from, int lastMinute, int maxEntries) {
+        if (!mayHaveEntries && (hasReadEarliest || earliest() == Long.MAX_VALUE)) {
+            return List.of();
+        }
         List<DueKey> due = new ArrayList<>();
         byte[] to = ReplicaKeys.expiry(id, lastMinute + 1, EMPTY);
         try (StorageEngine.Cursor cursor = storage.scan(Space.META, from, to)) {
@@ -138,7 +150,10 @@ public final class ExpiryIndex {
     public long earliest() {
         byte[] prefix = ReplicaKeys.expiries(id);
         try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ReplicaKeys.end(prefix))) {
-            return cursor.next() ? (ReplicaKeys.minuteOfExpiry(cursor.key()) - 2) * MINUTE_MILLIS : Long.MAX_VALUE;
+            boolean hasEntry = cursor.next();
+            mayHaveEntries |= hasEntry;
+            hasReadEarliest = true;
+            return hasEntry ? (ReplicaKeys.minuteOfExpiry(cursor.key()) - 2) * MINUTE_MILLIS : Long.MAX_VALUE;
         }
     }
 
