@@ -96,6 +96,26 @@ class ConcurrencyLimitTest {
     }
 
     @Test
+    void an_overloaded_lane_keeps_its_target_although_the_overload_has_inflated_its_baseline() {
+        ConcurrencyLimit lane = ConcurrencyLimit.ofLane(LIMITS, 0);
+        long inflated = 300 * MILLISECOND;
+        now += inflated;
+        lane.recordSuccess(now - inflated, now);
+        lane.setOverloaded(true, now);
+
+        for (int i = 0; i < 10_000; i++) {
+            long latency = lane.requests() * MILLISECOND;
+            now += MILLISECOND;
+            lane.recordLimitReached();
+            lane.recordStart(latency - MILLISECOND);
+            lane.recordSuccess(now - latency, now);
+        }
+
+        assertThat(lane.requests()).as("what completes within the target of 100 ms").isLessThan(125);
+    }
+
+
+    @Test
     void rejections_by_the_receiver_halve_the_limit_once_per_interval() {
         limit.recordRejection(100 * MILLISECOND);
         limit.recordRejection(101 * MILLISECOND);

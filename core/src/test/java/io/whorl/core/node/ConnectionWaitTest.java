@@ -1,4 +1,5 @@
 package io.whorl.core.node;
+import io.whorl.core.message.ReplicaMessage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -62,6 +63,24 @@ class ConnectionWaitTest {
         world.run(WorldNode.TIMEOUT / TestWorld.MILLISECOND);
         assertThat(read.failure.kind()).isEqualTo(FailureType.QUORUM_UNAVAILABLE);
     }
+
+    @Test
+    void requests_that_wait_together_keep_their_own_traces() {
+        restartWithoutTheThirdNode(true);
+        world.cause = "read";
+        node.read(bucket, "k", 3);
+        world.cause = "write";
+        RecordingCallback<WriteResult> write = node.write(bucket, "other", Mutation.put(WorldNode.bytes("v"), 0), 3);
+        world.run(500);
+        nodes.get(2).start();
+        world.until(write::isDone);
+
+        assertThat(world.sent)
+                .filteredOn(message -> message.is(ReplicaMessage.Replicate.class))
+                .extracting(TestWorld.SentMessage::cause)
+                .containsOnly("write");
+    }
+
 
     @Test
     void closing_the_node_fails_a_waiting_request() {

@@ -192,6 +192,52 @@ class SweepSchedulerTest {
 
 
     @Test
+    void a_record_whose_sweep_had_to_wait_briefly_is_checked_again_soon() {
+        TestWorld world = new TestWorld(4);
+        for (int i = 0; i < 3; i++) {
+            world.node(i).options = config -> config.with(NodeOptions.PARTITIONS, 1);
+        }
+        WorldNode writer = world.cluster(3).get(0);
+        WorldNode late = world.node(2);
+        BucketDefinition bucket = writer.bucket("b", BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
+        writer.write(bucket, "expires", Mutation.put(WorldNode.bytes("v"), writer.node.clock().lower() + 1_000), 3);
+        world.run(50_000);
+        world.loses = message -> message.to() == late
+                && (message.is(ReplicaMessage.Replicate.class) || message.is(ReplicaMessage.PullResponse.class));
+        writer.delete(bucket, "other");
+        world.run(145_000);
+        assertThat(late.storage.entries(Space.RECORDS)).hasSize(1);
+
+        world.loses = message -> false;
+        world.run(120_000);
+
+        assertThat(late.storage.entries(Space.RECORDS)).isEmpty();
+    }
+
+    @Test
+    void counters_are_swept_although_each_comparison_takes_longer_than_a_sweep_waits() {
+        TestWorld world = new TestWorld(4);
+        WorldNode writer = world.cluster(3).get(0);
+        BucketDefinition bucket = writer.bucket("b", BucketOptions.builder().counters().build());
+        writer.write(bucket, "k", Mutation.addition(1, writer.node.clock().lower() + 30_000), 3);
+        world.run(60_000 - 1_000);
+        assertThat(writer.storage.entries(Space.RECORDS)).hasSize(1);
+
+        // Each turn begins just before a regular sweep. Pulls succeed only midway between two of them.
+        for (int minute = 0; minute < 5; minute++) {
+            world.loses = message -> message.is(ReplicaMessage.Pull.class);
+            world.run(15_000);
+            world.loses = message -> false;
+            world.run(20_000);
+            world.loses = message -> message.is(ReplicaMessage.Pull.class);
+            world.run(25_000);
+        }
+
+        assertThat(writer.storage.entries(Space.RECORDS)).isEmpty();
+    }
+
+
+    @Test
     void a_briefly_missing_write_does_not_delay_the_sweep_by_a_minute() {
         TestWorld world = new TestWorld(4);
         for (int i = 0; i < 3; i++) {

@@ -1,4 +1,10 @@
 package io.whorl.core.repair;
+import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.Envelope;
+import io.whorl.core.message.Message;
+import io.whorl.core.message.RepairMessage;
+import io.whorl.core.spi.Space;
+import io.whorl.api.NodeEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -37,6 +43,42 @@ class UnseenContextTest {
                 .as("the delete took effect where it was read, and so everywhere")
                 .isZero();
     }
+
+    @Test
+    void a_node_survives_a_damaged_record_that_it_reads_for_a_connecting_peer() {
+        List<WorldNode> nodes = lostDelete();
+        world.run(20_000);
+        nodes.get(2).kill();
+        corruptRecords(nodes.get(1));
+
+        nodes.get(2).start();
+
+        assertRebuilds(nodes.get(1), 1);
+    }
+
+    @Test
+    void a_node_survives_a_second_damaged_replica_that_the_recovery_of_the_first_reads() {
+        WorldNode damaged = lostDelete().get(1);
+        world.holds = message -> message.from() == damaged && message.is(RepairMessage.Push.class);
+        // The same key has the same partition, and so the same lane.
+        BucketDefinition other = damaged.bucket("other", BucketOptions.defaults());
+        damaged.put(other, "k", "v");
+        world.until(() -> !world.held.isEmpty());
+        world.holds = message -> false;
+        // A rejected push is due again as soon as anything starts a round.
+        SentMessage sent = world.held.get(0);
+        RepairMessage.Push push = (RepairMessage.Push) sent.envelope().message();
+        Message rejection = new ReplicaMessage.RequestRejected(push.request(), push.replica(), RejectionReason.IN_DOUBT, "");
+        damaged.receive(sent.to(), new Envelope(damaged.node.incarnation(), sent.envelope().epoch(), rejection));
+        world.run(1);
+        corruptRecords(damaged);
+
+        damaged.read(other, "k", 2);
+
+        assertRebuilds(damaged, 2);
+        assertThat(damaged.values(other, "k", 3)).containsExactly("v");
+    }
+
 
     @Test
     void traffic_stops_after_the_lost_delete_has_spread() {
@@ -80,6 +122,16 @@ class UnseenContextTest {
         world.loses = message -> false;
         a.start();
         return nodes;
+    }
+
+    private static void corruptRecords(WorldNode node) {
+        node.storage.entries(Space.RECORDS).values().forEach(value -> value[value.length / 2] ^= 4);
+    }
+
+    private void assertRebuilds(WorldNode node, int replicas) {
+        world.run(30_000);
+        assertThat(node.stopReason).isNull();
+        assertThat(node.events).filteredOn(NodeEvent.ReplicaCaughtUp.class::isInstance).hasSize(replicas);
     }
 
     private static boolean isRepair(SentMessage message) {
