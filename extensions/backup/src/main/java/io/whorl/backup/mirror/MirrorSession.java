@@ -2,7 +2,6 @@ package io.whorl.backup.mirror;
 
 import static io.whorl.backup.mirror.MirrorSourceException.fromSource;
 
-import io.whorl.api.BucketOptions;
 import io.whorl.api.Changes;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.Lock;
@@ -10,6 +9,7 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
 import io.whorl.backup.mirror.ChangeBuffer.ChangeBatch;
 import io.whorl.backup.mirror.MirrorCheckpoint.DueComparison;
+import io.whorl.backup.mirror.SessionLifetime.SessionEndedException;
 import io.whorl.backup.mirror.SpareComparison.ComparingSession;
 import io.whorl.backup.mirror.SpareWriter.WriteRules;
 import io.whorl.core.bugs.PlantedBug;
@@ -63,7 +63,6 @@ public final class MirrorSession implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSession.class);
 
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
     private static final long CHECK_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** A stream with less lag than this has no long listing in progress, whose end would need another comparison. */
@@ -77,10 +76,10 @@ public final class MirrorSession implements AutoCloseable {
     private final CheckpointStore checkpoints;
     private final Lock lock;
     private final MirrorProgress progress;
+    private final BucketClaim claim;
+    private final SessionLifetime lifetime;
     private final MirroredBucket<?> source;
-    private final MirroredBucket<?> spare;
     private final MirroredIndexes indexes;
-    private final WriteLedger ledger;
     private final SpareWriter writer;
     private final LossGuard losses;
     private final SpareComparison comparison;
@@ -88,9 +87,6 @@ public final class MirrorSession implements AutoCloseable {
     private final TokenFloor floor;
     private final KeyEventStream<?, ?> stream;
     private final long subscribedAt;
-
-    /** The checkpoint from which this session resumes, if a mirror without a ledger has saved it. */
-    private final Optional<MirrorCheckpoint> adopted;
 
     /** Why the spare keeps keys that the source lacks, if it does. */
     private Optional<MirrorRejectedException> keeping = Optional.empty();
@@ -113,15 +109,6 @@ public final class MirrorSession implements AutoCloseable {
 
     private volatile boolean hasCaughtUp;
 
-    /** Ends a session without a problem to report. */
-    private static final class SessionEndedException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        SessionEndedException(String reason) {
-            super(reason);
-        }
-    }
-
     private MirrorSession(
             MirrorGuard guard, String name, CheckpointStore checkpoints, Lock lock, MirrorProgress progress) {
         this.guard = guard;
@@ -131,41 +118,14 @@ public final class MirrorSession implements AutoCloseable {
         this.checkpoints = checkpoints;
         this.lock = lock;
         this.progress = progress;
-        String sourceId = guard.check(name);
-        BucketOptions options = present(fromSource(guard.source()::buckets).get(name));
-        if (!guard.spare().buckets().containsKey(name)) {
-            guard.spare().createBucket(name, options);
-        }
-        String spareId = present(guard.spare().bucketIds().get(name));
-        this.source = fromSource(() -> MirroredBucket.open(guard.source(), name, options));
-        this.spare = MirroredBucket.open(
-                guard.spare(), name, present(guard.spare().buckets().get(name)));
-        this.ledger = new WriteLedger(guard.spare(), name);
-        this.writer = new SpareWriter(guard, name, spare, ledger);
-        boolean isEmpty = spare.isEmpty();
-        boolean resumes = !guard.isOverwriteDue(name, sourceId, spareId);
-        Optional<MirrorCheckpoint> previous =
-                checkpoints.read().filter(stored -> stored.spareId().equals(spareId));
-        Optional<MirrorCheckpoint> resumed = previous.filter(stored -> resumes && stored.connects(sourceId, spareId));
-        if (resumed.filter(MirrorCheckpoint::hasLedger).isPresent()) {
-            writer.requireUnblocked(source);
-        }
-        this.isTakingOver = previous.isPresent();
-        this.adopted = resumed.filter(stored -> !stored.hasLedger());
-        this.checkpoint = checkpoints.claim(sourceId, spareId, guard.nextTurn(name, sourceId, spareId), resumes);
-        guard.onOverwriteBegun(name);
-        // A handle stays bound to its bucket, so from here on no request can reach a namesake.
-        if (!bucketsAreUnchanged()) {
-            throw dropped();
-        }
-        // An empty bucket may have been cleared, so a saved position does not describe it. The session looks again,
-        // because an earlier mirror may have written until the claim.
-        if (isEmpty && spare.isEmpty()) {
-            checkpoint = checkpoint.at("", DueComparison.NONE);
-            isFirstCopy = true;
-        }
-        this.comparison = new SpareComparison(platform, source, spare, new SessionForComparison());
-        this.indexes = new MirroredIndexes(RawBucket.withStoredKeys(guard.source(), name, options), spare);
+        this.claim = new BucketClaim(guard, name, checkpoints);
+        this.source = claim.source;
+        this.writer = claim.writer;
+        this.checkpoint = claim.checkpoint;
+        this.isTakingOver = claim.hasPredecessor;
+        this.isFirstCopy = claim.isSpareEmpty;
+        this.comparison = new SpareComparison(platform, source, claim.spare, new SessionForComparison());
+        this.indexes = new MirroredIndexes(RawBucket.withStoredKeys(guard.source(), name, claim.options), claim.spare);
         indexes.copyMissing();
         this.losses = new LossGuard(guard.source(), name, checkpoint, guard.bugs());
         if (checkpoint.needsComparison()) {
@@ -173,6 +133,7 @@ public final class MirrorSession implements AutoCloseable {
         }
         this.floor = new TokenFloor(source.changes());
         this.stream = fromSource(() -> subscribe(source));
+        this.lifetime = new SessionLifetime(claim, lock, stream, progress, this::onFailure);
         this.subscribedAt = platform.nanoTime();
         this.checkedAt = subscribedAt;
         this.floorCheckedAt = subscribedAt;
@@ -197,17 +158,6 @@ public final class MirrorSession implements AutoCloseable {
     public static MirrorSession open(
             MirrorGuard guard, String name, CheckpointStore checkpoints, Lock lock, MirrorProgress progress) {
         return new MirrorSession(guard, name, checkpoints, lock, progress);
-    }
-
-    private <T> T present(T propertyOfBucket) {
-        if (propertyOfBucket == null) {
-            throw dropped();
-        }
-        return propertyOfBucket;
-    }
-
-    private MirrorRejectedException dropped() {
-        return new MirrorRejectedException("bucket '" + name + "' was dropped while its mirror was starting");
     }
 
     private <V> KeyEventStream<?, ?> subscribe(MirroredBucket<V> bucket) {
@@ -250,14 +200,14 @@ public final class MirrorSession implements AutoCloseable {
     }
 
     private void startLedger() {
-        ledger.clear(this::retry);
-        adopted.ifPresent(new LedgerAdoption(source, spare, ledger, writer, new SessionForComparison())::run);
+        claim.ledger.clear(lifetime::retry);
+        claim.adopted.ifPresent(new LedgerAdoption(source, claim.spare, claim.ledger, writer, new SessionForComparison())::run);
         save(checkpoint.withLedger(true));
-        retryCheck(() -> writer.requireUnblocked(source));
+        lifetime.retryCheck(() -> writer.requireUnblocked(source));
     }
 
     private void step() {
-        requireActive();
+        lifetime.requireActive();
         // The stream would retry silently, and the mirror would still report that it follows.
         stream.feed().latestDenial().ifPresent(denial -> {
             throw new MirrorSourceException(denial);
@@ -295,13 +245,12 @@ public final class MirrorSession implements AutoCloseable {
                 save(checkpoint.withLineage(losses.lineage()).at(checkpoint.token(), due));
             }
             if (isAwaited) {
-                requireUnchangedBuckets();
+                lifetime.requireUnchangedBuckets();
                 indexes.copyMissing();
             }
             Optional<RuntimeException> problem = problem();
             if (problem.isPresent()) {
-                hasCaughtUp = false;
-                progress.onFailure(problem.get());
+                onFailure(problem.get());
             } else if (isLoaded && !comparison.hasMissed()) {
                 progress.onCurrent(now - lag);
                 progress.onSuccess();
@@ -316,7 +265,7 @@ public final class MirrorSession implements AutoCloseable {
         }
         if (now - checkedAt > CHECK_INTERVAL_NANOS) {
             checkedAt = now;
-            requireUnchangedBuckets();
+            lifetime.requireUnchangedBuckets();
             indexes.copyMissing();
             lookForLossDuringOutage();
         }
@@ -342,58 +291,9 @@ public final class MirrorSession implements AutoCloseable {
                 : health().outage().map(MirrorSourceException::new);
     }
 
-    private void requireActive() {
-        if (progress.isStopped()) {
-            throw new SessionEndedException("the mirror was closed");
-        } else if (!stream.feed().isRunning()) {
-            throw new SessionEndedException("the stream has ended");
-        }
-        requireLock();
-    }
-
-    private void requireLock() {
-        if (!lock.isHeld()) {
-            throw new SessionEndedException("the lock was lost");
-        }
-    }
-
-    private boolean bucketsAreUnchanged() {
-        return checkpoint.connects(
-                fromSource(guard.source()::bucketIds).get(name),
-                guard.spare().bucketIds().get(name));
-    }
-
-    private void requireUnchangedBuckets() {
-        if (!retry(this::bucketsAreUnchanged)) {
-            throw new SessionEndedException("a bucket was dropped");
-        }
-    }
-
-    /** Repeats a request through an outage, for as long as the session lasts. */
-    private <T> T retry(Supplier<T> request) {
-        while (true) {
-            requireActive();
-            try {
-                return request.get();
-            } catch (WhorlException | MirrorSourceException e) {
-                if (!MirrorFailures.isTransient(e)) {
-                    if (bucketsAreUnchanged()) {
-                        throw e;
-                    }
-                    throw new SessionEndedException("a bucket was dropped");
-                }
-                hasCaughtUp = false;
-                progress.onFailure(e);
-                progress.pause(RETRY_PAUSE);
-            }
-        }
-    }
-
-    private void retryCheck(Runnable check) {
-        retry(() -> {
-            check.run();
-            return check;
-        });
+    private void onFailure(RuntimeException failure) {
+        hasCaughtUp = false;
+        progress.onFailure(failure);
     }
 
     // ---- writing
@@ -404,7 +304,7 @@ public final class MirrorSession implements AutoCloseable {
             return true;
         }
         saveFloorOf(copies);
-        Set<ByteBuffer> kept = retry(() -> {
+        Set<ByteBuffer> kept = lifetime.retry(() -> {
             isWriteOpen = true;
             try {
                 Set<ByteBuffer> skipped = writer.write(copies, new SessionForWriter(areDelivered));
@@ -437,7 +337,7 @@ public final class MirrorSession implements AutoCloseable {
 
         @Override
         public void requireLock() {
-            MirrorSession.this.requireLock();
+            lifetime.requireLock();
         }
 
         @Override
@@ -448,7 +348,7 @@ public final class MirrorSession implements AutoCloseable {
         /** An adoption cannot tell the older mirror's last keys from an application's. A delete shows that the source had them. */
         @Override
         public boolean isForced(KeyCopy wanted, LedgerEntry entry) {
-            boolean endsAdoption = adopted.isPresent() && isTakingOver && entry.equals(LedgerEntry.ABSENT);
+            boolean endsAdoption = claim.adopted.isPresent() && isTakingOver && entry.equals(LedgerEntry.ABSENT);
             return isOverwriting() || (endsAdoption && isDelivered && wanted.isAbsent());
         }
 
@@ -469,7 +369,7 @@ public final class MirrorSession implements AutoCloseable {
             return;
         }
         String token = checkpoint.token();
-        String raised = retry(() -> fromSource(() -> {
+        String raised = lifetime.retry(() -> fromSource(() -> {
             copies.forEach(copy -> floor.add(copy.key().array(), copy.history()));
             return token.isEmpty() ? token : floor.raise(token);
         }));
@@ -480,7 +380,7 @@ public final class MirrorSession implements AutoCloseable {
 
     /** The spare may have states that are newer than the stream's token: from the same batch, or from a comparison. */
     private String withUncoveredWrites(String token) {
-        return retry(() -> fromSource(() -> {
+        return lifetime.retry(() -> fromSource(() -> {
             floor.onToken(token);
             return floor.raise(token);
         }));
@@ -500,7 +400,7 @@ public final class MirrorSession implements AutoCloseable {
     }
 
     private void save(MirrorCheckpoint next) {
-        if (!retry(() -> checkpoints.save(next))) {
+        if (!lifetime.retry(() -> checkpoints.save(next))) {
             throw new SessionEndedException("another mirror has taken or reset the checkpoint");
         }
         checkpoint = next;
@@ -520,7 +420,7 @@ public final class MirrorSession implements AutoCloseable {
                 return;
             } catch (WhorlException e) {
                 progress.onFailure(e);
-                if (!MirrorFailures.isTransient(e) || !progress.pause(RETRY_PAUSE)) {
+                if (!MirrorFailures.isTransient(e) || !progress.pause(SessionLifetime.RETRY_PAUSE)) {
                     return;
                 }
             }
@@ -545,7 +445,7 @@ public final class MirrorSession implements AutoCloseable {
             comparison.addMissed(key -> true);
         }
         if (hasLostWrites || hasRolledBack || !batch.missed().isEmpty()) {
-            retryCheck(this::requireNoReportedLoss);
+            lifetime.retryCheck(this::requireNoReportedLoss);
         }
     }
 
@@ -556,7 +456,7 @@ public final class MirrorSession implements AutoCloseable {
 
     /** Case 1. */
     private void compareMissed() {
-        requireUnchangedBuckets();
+        lifetime.requireUnchangedBuckets();
         if (health().outage().isPresent() || !comparison.compareMissed()) {
             isSuspended = true;
             suspendedAt = platform.nanoTime();
@@ -570,7 +470,7 @@ public final class MirrorSession implements AutoCloseable {
     /** Case 2. */
     private void compareUncertain() {
         while (comparison.hasUncertain() && platform.nanoTime() - uncertainDueAt >= 0) {
-            requireActive();
+            lifetime.requireActive();
             if (!comparison.compareSomeUncertain()) {
                 postponeUncertain();
             }
@@ -585,7 +485,7 @@ public final class MirrorSession implements AutoCloseable {
     private final class SessionForComparison implements ComparingSession {
         @Override
         public <T> T retry(Supplier<T> request) {
-            return MirrorSession.this.retry(request);
+            return lifetime.retry(request);
         }
 
         @Override
@@ -606,7 +506,7 @@ public final class MirrorSession implements AutoCloseable {
     }
 
     private boolean isAbsenceDeletion() {
-        retryCheck(this::requireNoReportedLoss);
+        lifetime.retryCheck(this::requireNoReportedLoss);
         if (losses.isUndecided(health())) {
             return false;
         }
