@@ -1,4 +1,5 @@
 package io.whorl.core.changes;
+import io.whorl.core.congestion.Backoff;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBugs;
@@ -35,8 +36,7 @@ public final class Follower {
     /** The timeout for queries other than surveys. It exceeds the time for which a replica may park a poll. */
     public static final long QUERY_TIMEOUT_NANOS = 16_000_000_000L;
 
-    private static final long MIN_RETRY_NANOS = 10_000_000L;
-    private static final int MAX_RETRY_DOUBLINGS = 7;
+    private static final Backoff RETRY_BACKOFF = Backoff.ofMillis(10, 1_280);
 
     /** The members log every denied call, and rights change seldom. */
     private static final long DENIED_RETRY_NANOS = 10_000_000_000L;
@@ -256,9 +256,7 @@ public final class Follower {
     }
 
     private void retry(PartitionFollower partition, Runnable task) {
-        int doublings = failures[index(partition)];
-        failures[index(partition)] = Math.min(MAX_RETRY_DOUBLINGS, doublings + 1);
-        lane.schedule(MIN_RETRY_NANOS << doublings, task);
+        lane.schedule(RETRY_BACKOFF.delayAfter(failures[index(partition)]++), task);
     }
 
     /** Sends a query, and handles its outcome in a later task on the lane, unless the follower has stopped. */

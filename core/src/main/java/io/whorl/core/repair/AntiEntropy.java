@@ -361,57 +361,9 @@ public final class AntiEntropy {
         return exchange != null && exchange.catchUp().isCaughtUp();
     }
 
-    /**
-     * The totals of a lane's {@linkplain #status statuses}.
-     *
-     * @param replicas the number of replicas that lack a dot which a peer has
-     * @param dots the number of those dots, summed over all peers
-     * @param streams the number of open streams
-     */
-    public record RepairLag(long replicas, long dots, long streams) {}
-
-    /** Returns how far the lane's replicas are behind their peers. Much cheaper than {@link #status}. */
-    public RepairLag lag() {
-        long replicasBehind = 0;
-        long dots = 0;
-        long openStreams = 0;
-        for (LocalReplica local : active.all()) {
-            long dotsBefore = dots;
-            for (RepairExchange exchange : exchanges.get(local.replica().id()).values()) {
-                dots += exchange.dotsBehind();
-                openStreams += exchange.receiver().isOpen() ? 1 : 0;
-            }
-            replicasBehind += dots == dotsBefore ? 0 : 1;
-        }
-        return new RepairLag(replicasBehind, dots, openStreams);
-    }
-
-    /**
-     * Returns, for each other zone, the number of dots that the lane's replicas have seen and none of their replica nodes
-     * in that zone is known to have. One member that is down therefore does not make its zone seem behind. A zone that
-     * lacks nothing may be absent.
-     */
-    public Map<String, Long> zoneLags() {
-        Map<String, Long> lags = new TreeMap<>();
-        if (shard.state().members().stream()
-                        .map(member -> shard.state().zoneOf(member.id()))
-                        .distinct()
-                        .count()
-                < 2) {
-            return lags;
-        }
-        for (LocalReplica local : active.all()) {
-            Map<String, DotSet> missing = new TreeMap<>();
-            for (RepairExchange exchange : exchanges.get(local.replica().id()).values()) {
-                String zone = shard.state().zoneOf(exchange.peer());
-                if (exchange.isPeerReplicaNode() && !zone.equals(shard.state().zoneOf(shard.self()))) {
-                    DotSet dots = missing.getOrDefault(zone, exchange.replica().seen());
-                    missing.put(zone, dots.minus(exchange.marks().peerSeen()));
-                }
-            }
-            missing.forEach((zone, dots) -> lags.merge(zone, dots.size(), Long::sum));
-        }
-        return lags;
+    /** Returns the meter for how far this lane's replicas and their peers are apart. */
+    public RepairLagMeter lagMeter() {
+        return new RepairLagMeter(shard, active, id -> exchanges.get(id).values());
     }
 
     /** Returns the repair status of each replica with each of its peers, in order. */

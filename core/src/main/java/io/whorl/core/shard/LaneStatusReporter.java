@@ -1,4 +1,5 @@
 package io.whorl.core.shard;
+import io.whorl.core.repair.RepairLagMeter;
 
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Gauges;
@@ -82,11 +83,12 @@ final class LaneStatusReporter {
     }
 
     private void publishLag() {
-        AntiEntropy.RepairLag lag = antiEntropy.lag();
+        RepairLagMeter meter = antiEntropy.lagMeter();
+        RepairLagMeter.RepairLag lag = meter.lag();
 
         gauges.set(Gauge.REPLICAS_BEHIND, lag.replicas());
         gauges.set(Gauge.EVENTS_BEHIND, lag.dots());
-        gauges.setZoneLags(antiEntropy.zoneLags());
+        gauges.setZoneLags(meter.zoneLags());
         gauges.set(Gauge.STREAMS, lag.streams());
     }
 }

@@ -220,7 +220,7 @@ class SweepSchedulerTest {
         WorldNode writer = world.cluster(3).get(0);
         BucketDefinition bucket = writer.bucket("b", BucketOptions.builder().counters().build());
         writer.write(bucket, "k", Mutation.addition(1, writer.node.clock().lower() + 30_000), 3);
-        world.run(60_000 - 1_000);
+        world.run(59_000);
         assertThat(writer.storage.entries(Space.RECORDS)).hasSize(1);
 
         // Each turn begins just before a regular sweep. Pulls succeed only midway between two of them.
