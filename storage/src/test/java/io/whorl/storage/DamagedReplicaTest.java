@@ -58,7 +58,8 @@ class DamagedReplicaTest {
             assertThat(read(replica)).isLessThan(KEYS);
             cursor.close();
             assertThat(replica.health()).isEqualTo(ReplicaHealth.UNREADABLE);
-            await("the repair of the file").until(() -> engine.replicasWithLostEntries().contains(ID));
+            await("the repair of the file")
+                    .until(() -> engine.replicasWithLostEntries().contains(ID));
             assertThatThrownBy(() -> replica.maintenance().salvage(100)).hasMessageContaining("blocks were removed");
             while (replica.maintenance().salvage(100)) {
                 assertThat(replica.quarantineReason()).isPresent();

@@ -1,5 +1,4 @@
 package io.whorl.testkit;
-import java.util.List;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
@@ -10,6 +9,7 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageMemory;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 

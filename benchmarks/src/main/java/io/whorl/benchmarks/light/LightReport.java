@@ -19,7 +19,11 @@ public final class LightReport {
     private static final List<String> HEADER =
             List.of("load", "store", "requests/s", "p50, us", "CPU, us", "wake-ups", "bytes to disk");
     private static final List<ToDoubleFunction<LightTurn>> FIGURES = List.of(
-            LightTurn::perSecond, LightTurn::medianMicros, LightTurn::cpuMicros, LightTurn::wakeUps, LightTurn::writtenBytes);
+            LightTurn::perSecond,
+            LightTurn::medianMicros,
+            LightTurn::cpuMicros,
+            LightTurn::wakeUps,
+            LightTurn::writtenBytes);
 
     private final Map<LightLoad, Map<LightContender, List<LightTurn>>> turns = new EnumMap<>(LightLoad.class);
 
@@ -56,7 +60,8 @@ public final class LightReport {
         List<String> row = new ArrayList<>(List.of(load.toString(), dividend + " / " + divisor));
         for (ToDoubleFunction<LightTurn> figure : FIGURES) {
             Stream<Double> ratios = IntStream.range(0, dividends.size())
-                    .mapToObj(round -> figure.applyAsDouble(dividends.get(round)) / figure.applyAsDouble(divisors.get(round)));
+                    .mapToObj(round ->
+                            figure.applyAsDouble(dividends.get(round)) / figure.applyAsDouble(divisors.get(round)));
             row.add(median("%.2f", ratios));
         }
         return row;

@@ -1,8 +1,8 @@
 package io.whorl.core.changes;
-import io.whorl.core.congestion.Backoff;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.congestion.TransferWindow.WindowShare;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Callback;

@@ -14,7 +14,8 @@ public final class RepairLagMeter {
     private final ActiveReplicas active;
     private final Function<ReplicaId, Collection<RepairExchange>> exchanges;
 
-    RepairLagMeter(ReplicaContext shard, ActiveReplicas active, Function<ReplicaId, Collection<RepairExchange>> exchanges) {
+    RepairLagMeter(
+            ReplicaContext shard, ActiveReplicas active, Function<ReplicaId, Collection<RepairExchange>> exchanges) {
         this.shard = shard;
         this.active = active;
         this.exchanges = exchanges;
@@ -72,5 +73,4 @@ public final class RepairLagMeter {
         }
         return lags;
     }
-
 }

@@ -1,5 +1,4 @@
 package io.whorl.core.repair;
-import io.whorl.core.spi.StorageEngine;
 
 import io.whorl.api.NodeEvent;
 import io.whorl.core.meter.Counter;
@@ -9,6 +8,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.ZoneSlots;

@@ -96,8 +96,8 @@ public final class ReplicaMaintenance {
 
     /** Quarantines the replica, because the storage engine has removed damaged entries of it. */
     public void onEntriesLost() {
-            steps.flush();
-            store.quarantine(StorageException.repairable("damaged blocks were removed from a file", null));
+        steps.flush();
+        store.quarantine(StorageException.repairable("damaged blocks were removed from a file", null));
     }
 
     /** Marks the replica as healthy, because it is rebuilt, has caught up, or its loss was accepted. */

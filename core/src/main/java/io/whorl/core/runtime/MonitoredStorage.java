@@ -1,5 +1,4 @@
 package io.whorl.core.runtime;
-import java.util.List;
 
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
@@ -12,6 +11,7 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

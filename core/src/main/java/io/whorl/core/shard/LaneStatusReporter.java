@@ -1,9 +1,9 @@
 package io.whorl.core.shard;
-import io.whorl.core.repair.RepairLagMeter;
 
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Gauges;
 import io.whorl.core.repair.AntiEntropy;
+import io.whorl.core.repair.RepairLagMeter;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.request.RegisterHost;

@@ -1,8 +1,8 @@
 package io.whorl.core.spi;
-import java.util.List;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageException.StorageErrorType;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 

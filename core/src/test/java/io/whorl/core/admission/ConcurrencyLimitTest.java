@@ -111,9 +111,10 @@ class ConcurrencyLimitTest {
             lane.recordSuccess(now - latency, now);
         }
 
-        assertThat(lane.requests()).as("what completes within the target of 100 ms").isLessThan(125);
+        assertThat(lane.requests())
+                .as("what completes within the target of 100 ms")
+                .isLessThan(125);
     }
-
 
     @Test
     void rejections_by_the_receiver_halve_the_limit_once_per_interval() {

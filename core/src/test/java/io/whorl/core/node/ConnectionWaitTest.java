@@ -1,5 +1,4 @@
 package io.whorl.core.node;
-import io.whorl.core.message.ReplicaMessage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +7,7 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
@@ -80,7 +80,6 @@ class ConnectionWaitTest {
                 .extracting(TestWorld.SentMessage::cause)
                 .containsOnly("write");
     }
-
 
     @Test
     void closing_the_node_fails_a_waiting_request() {

@@ -185,11 +185,14 @@ class SweepSchedulerTest {
         world.run(60_000);
         assertThat(node.storage.scans).isEqualTo(scansBefore);
 
-        node.write(bucket, "k1", Mutation.put(WorldNode.bytes("v"), node.node.clock().lower() + 1_000), 0);
+        node.write(
+                bucket,
+                "k1",
+                Mutation.put(WorldNode.bytes("v"), node.node.clock().lower() + 1_000),
+                0);
         world.run(190_000);
         assertThat(node.storage.entries(Space.RECORDS)).hasSize(39);
     }
-
 
     @Test
     void a_record_whose_sweep_had_to_wait_briefly_is_checked_again_soon() {
@@ -199,8 +202,14 @@ class SweepSchedulerTest {
         }
         WorldNode writer = world.cluster(3).get(0);
         WorldNode late = world.node(2);
-        BucketDefinition bucket = writer.bucket("b", BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
-        writer.write(bucket, "expires", Mutation.put(WorldNode.bytes("v"), writer.node.clock().lower() + 1_000), 3);
+        BucketDefinition bucket = writer.bucket(
+                "b",
+                BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
+        writer.write(
+                bucket,
+                "expires",
+                Mutation.put(WorldNode.bytes("v"), writer.node.clock().lower() + 1_000),
+                3);
         world.run(50_000);
         world.loses = message -> message.to() == late
                 && (message.is(ReplicaMessage.Replicate.class) || message.is(ReplicaMessage.PullResponse.class));
@@ -218,7 +227,8 @@ class SweepSchedulerTest {
     void counters_are_swept_although_each_comparison_takes_longer_than_a_sweep_waits() {
         TestWorld world = new TestWorld(4);
         WorldNode writer = world.cluster(3).get(0);
-        BucketDefinition bucket = writer.bucket("b", BucketOptions.builder().counters().build());
+        BucketDefinition bucket =
+                writer.bucket("b", BucketOptions.builder().counters().build());
         writer.write(bucket, "k", Mutation.addition(1, writer.node.clock().lower() + 30_000), 3);
         world.run(59_000);
         assertThat(writer.storage.entries(Space.RECORDS)).hasSize(1);
@@ -235,7 +245,6 @@ class SweepSchedulerTest {
 
         assertThat(writer.storage.entries(Space.RECORDS)).isEmpty();
     }
-
 
     @Test
     void a_briefly_missing_write_does_not_delay_the_sweep_by_a_minute() {

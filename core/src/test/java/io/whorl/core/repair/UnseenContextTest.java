@@ -1,20 +1,20 @@
 package io.whorl.core.repair;
-import io.whorl.core.message.RejectionReason;
-import io.whorl.core.message.Envelope;
-import io.whorl.core.message.Message;
-import io.whorl.core.message.RepairMessage;
-import io.whorl.core.spi.Space;
-import io.whorl.api.NodeEvent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.NodeEvent;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.Envelope;
+import io.whorl.core.message.Message;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.shard.ReplicaSnapshot;
 import io.whorl.core.shard.ReplicaSnapshot.SnapshotRecord;
+import io.whorl.core.spi.Space;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
 import io.whorl.core.testing.WorldNode;
@@ -68,8 +68,11 @@ class UnseenContextTest {
         // A rejected push is due again as soon as anything starts a round.
         SentMessage sent = world.held.get(0);
         RepairMessage.Push push = (RepairMessage.Push) sent.envelope().message();
-        Message rejection = new ReplicaMessage.RequestRejected(push.request(), push.replica(), RejectionReason.IN_DOUBT, "");
-        damaged.receive(sent.to(), new Envelope(damaged.node.incarnation(), sent.envelope().epoch(), rejection));
+        Message rejection =
+                new ReplicaMessage.RequestRejected(push.request(), push.replica(), RejectionReason.IN_DOUBT, "");
+        damaged.receive(
+                sent.to(),
+                new Envelope(damaged.node.incarnation(), sent.envelope().epoch(), rejection));
         world.run(1);
         corruptRecords(damaged);
 
@@ -78,7 +81,6 @@ class UnseenContextTest {
         assertRebuilds(damaged, 2);
         assertThat(damaged.values(other, "k", 3)).containsExactly("v");
     }
-
 
     @Test
     void traffic_stops_after_the_lost_delete_has_spread() {
@@ -131,7 +133,10 @@ class UnseenContextTest {
     private void assertRebuilds(WorldNode node, int replicas) {
         world.run(30_000);
         assertThat(node.stopReason).isNull();
-        assertThat(node.events).filteredOn(NodeEvent.ReplicaCaughtUp.class::isInstance).hasSize(replicas);
+        assertThat(node.events)
+                .filteredOn(NodeEvent.ReplicaInDoubt.class::isInstance)
+                .hasSize(replicas);
+        assertThat(node.replicas()).noneMatch(ReplicaSnapshot::quarantined);
     }
 
     private static boolean isRepair(SentMessage message) {

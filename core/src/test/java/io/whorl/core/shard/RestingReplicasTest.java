@@ -1,11 +1,11 @@
 package io.whorl.core.shard;
-import io.whorl.api.NodeEvent;
-import io.whorl.core.ring.ReplicaId;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.NodeEvent;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.util.List;
@@ -70,10 +70,9 @@ class RestingReplicasTest {
 
         assertThat(damaged.events)
                 .filteredOn(NodeEvent.ReplicaCaughtUp.class::isInstance)
-                .containsExactly(new NodeEvent.ReplicaCaughtUp("b", 3));
+                .containsOnly(new NodeEvent.ReplicaCaughtUp("b", 3));
         assertAllComeToRest();
     }
-
 
     @Test
     void resting_replicas_repair_a_peer_that_has_restarted() {

@@ -1,6 +1,6 @@
 package io.whorl.core.testing;
-import io.whorl.core.ring.ReplicaId;
 
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageEngine;

@@ -54,7 +54,8 @@ final class BucketClaim {
         }
         this.hasPredecessor = previous.isPresent();
         this.adopted = resumed.filter(stored -> !stored.hasLedger());
-        MirrorCheckpoint claimed = checkpoints.claim(sourceId, spareId, guard.nextTurn(name, sourceId, spareId), resumes);
+        MirrorCheckpoint claimed =
+                checkpoints.claim(sourceId, spareId, guard.nextTurn(name, sourceId, spareId), resumes);
         guard.onOverwriteBegun(name);
         // A handle stays bound to its bucket, so from here on no request can reach a namesake.
         if (!connectsCurrentBuckets(claimed)) {
@@ -83,6 +84,8 @@ final class BucketClaim {
     }
 
     private boolean connectsCurrentBuckets(MirrorCheckpoint claimed) {
-        return claimed.connects(fromSource(guard.source()::bucketIds).get(name), guard.spare().bucketIds().get(name));
+        return claimed.connects(
+                fromSource(guard.source()::bucketIds).get(name),
+                guard.spare().bucketIds().get(name));
     }
 }

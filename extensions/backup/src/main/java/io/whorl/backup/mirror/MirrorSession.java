@@ -201,7 +201,8 @@ public final class MirrorSession implements AutoCloseable {
 
     private void startLedger() {
         claim.ledger.clear(lifetime::retry);
-        claim.adopted.ifPresent(new LedgerAdoption(source, claim.spare, claim.ledger, writer, new SessionForComparison())::run);
+        claim.adopted.ifPresent(
+                new LedgerAdoption(source, claim.spare, claim.ledger, writer, new SessionForComparison())::run);
         save(checkpoint.withLedger(true));
         lifetime.retryCheck(() -> writer.requireUnblocked(source));
     }

@@ -1,6 +1,5 @@
 package io.whorl.backup.mirror;
 
-
 import io.whorl.api.Lock;
 import io.whorl.api.WhorlException;
 import io.whorl.internal.changes.KeyEventStream;
@@ -31,7 +30,12 @@ final class SessionLifetime {
     }
 
     /** @param onFailure receives each failure that is followed by a retry */
-    SessionLifetime(BucketClaim claim, Lock lock, KeyEventStream<?, ?> stream, MirrorProgress progress, Consumer<RuntimeException> onFailure) {
+    SessionLifetime(
+            BucketClaim claim,
+            Lock lock,
+            KeyEventStream<?, ?> stream,
+            MirrorProgress progress,
+            Consumer<RuntimeException> onFailure) {
         this.claim = claim;
         this.lock = lock;
         this.stream = stream;
@@ -85,5 +89,4 @@ final class SessionLifetime {
             return check;
         });
     }
-
 }

@@ -38,7 +38,8 @@ public interface Scenario {
     static Scenario named(String name) {
         List<Scenario> all = all();
         if (all.isEmpty()) {
-            throw new IllegalArgumentException("the scenario '" + name + "' was requested, but the class path has no scenarios."
+            throw new IllegalArgumentException("the scenario '" + name
+                    + "' was requested, but the class path has no scenarios."
                     + " Whorl's own are among its tests: in its sources, run mvn -q -Psimulate -Dscenario=" + name
                     + ". Without this option, the testkit simulates the protocol");
         }

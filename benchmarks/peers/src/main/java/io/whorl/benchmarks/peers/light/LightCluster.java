@@ -33,14 +33,17 @@ final class LightCluster implements AutoCloseable {
 
     /** @param extraFlags JVM flags, in which {@code {node}} stands for the name of the node */
     void start(String classPath, List<String> extraFlags) throws IOException {
-        List<String> ports = PeerPortFinder.find(NODES).stream().map(String::valueOf).toList();
+        List<String> ports =
+                PeerPortFinder.find(NODES).stream().map(String::valueOf).toList();
         for (int i = 0; i < NODES; i++) {
             String name = contender + "-" + i;
             List<String> flags = JvmFlags.common("512m");
             extraFlags.forEach(flag -> flags.add(flag.replace("{node}", name)));
-            List<String> arguments = new ArrayList<>(List.of(contender.name(), directory.resolve(name).toString(), ports.get(i)));
+            List<String> arguments = new ArrayList<>(
+                    List.of(contender.name(), directory.resolve(name).toString(), ports.get(i)));
             arguments.addAll(ports);
-            nodes.add(new ChildJvm(flags, classPath, LightNodeMain.class, arguments, directory.resolveSibling(name + ".log")));
+            nodes.add(new ChildJvm(
+                    flags, classPath, LightNodeMain.class, arguments, directory.resolveSibling(name + ".log")));
         }
         executeOnAll("start");
     }

@@ -2,10 +2,10 @@ package io.whorl.benchmarks.peers.light;
 
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
-import io.whorl.api.Bucket;
-import io.whorl.api.Registers;
 import io.whorl.Whorl;
+import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.Registers;
 import io.whorl.benchmarks.light.LightContender;
 import io.whorl.benchmarks.light.LightLoad;
 import io.whorl.benchmarks.peers.HazelcastMember;

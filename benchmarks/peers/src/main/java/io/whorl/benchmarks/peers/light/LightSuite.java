@@ -74,13 +74,17 @@ public final class LightSuite {
         LightCluster cluster = new LightCluster(contender, options.path("--output"));
         clusters.add(cluster);
         cluster.start(
-                contender == LightContender.BASELINE ? BaselineClassPath.of(options.text("--baseline"), classPath) : classPath,
+                contender == LightContender.BASELINE
+                        ? BaselineClassPath.of(options.text("--baseline"), classPath)
+                        : classPath,
                 flags.equals(NONE) ? List.of() : List.of(flags.split("\\s+")));
         return cluster;
     }
 
     private void takeTurns(LightLoad load) throws IOException {
-        List<LightCluster> measured = clusters.stream().filter(cluster -> load.appliesTo(cluster.contender())).toList();
+        List<LightCluster> measured = clusters.stream()
+                .filter(cluster -> load.appliesTo(cluster.contender()))
+                .toList();
         for (int round = 0; round < options.integer("--rounds"); round++) {
             for (LightCluster cluster : TurnOrder.of(measured, round)) {
                 // Background work follows a write by seconds. A turn must inherit as much of it as it leaves behind.
@@ -92,7 +96,8 @@ public final class LightSuite {
 
     private void measure(LightCluster cluster, LightLoad load, int seconds) throws IOException {
         LightTurn turn = cluster.run(load, seconds);
-        System.out.println(load + ", " + cluster.contender() + ": " + Math.round(turn.cpuMicros()) + " us of CPU per request");
+        System.out.println(
+                load + ", " + cluster.contender() + ": " + Math.round(turn.cpuMicros()) + " us of CPU per request");
         report.add(load, cluster.contender(), turn);
     }
 }
