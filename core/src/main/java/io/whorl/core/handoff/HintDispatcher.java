@@ -101,7 +101,7 @@ public final class HintDispatcher {
      * redirects hints whose target has lost its slot to the current owners, and removes the hints of dropped buckets.
      */
     public void onStateAdopted() {
-        hints.stored().counts().targets().forEach(target -> hints.removeDropped(shard.state(), target));
+        hints.removeDropped(shard.state());
         for (NodeId target : hints.stored().counts().targets()) {
             target(target).onStateAdopted();
         }

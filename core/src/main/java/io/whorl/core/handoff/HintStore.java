@@ -285,12 +285,22 @@ public final class HintStore {
         return counters.getOrDefault(id, 0L);
     }
 
+    /** Forgets the fallback actor's counters in dropped buckets, and removes their hints unless the disk is full. */
+    void removeDropped(ClusterState state) {
+        counters.keySet().removeIf(id -> isDropped(state, id));
+        stored.counts().targets().forEach(target -> removeDropped(state, target));
+    }
+
+    private static boolean isDropped(ClusterState state, ReplicaId id) {
+        return id.bucket() <= state.epoch() && state.bucket(id.bucket()).isEmpty();
+    }
+
     /** Removes a target's hints of dropped buckets, unless the disk is full. */
     void removeDropped(ClusterState state, NodeId target) {
         Optional<ReplicaId> next = stored.counts().next(target, null);
         while (next.isPresent()) {
             ReplicaId id = next.get();
-            if (id.bucket() <= state.epoch() && state.bucket(id.bucket()).isEmpty()) {
+            if (isDropped(state, id)) {
                 stored.removeAll(target, id);
             }
             next = stored.counts().next(target, id);

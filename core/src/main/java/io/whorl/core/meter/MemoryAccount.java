@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
  *       may have raised, so it counts with at most half of the heap.
  *   <li><em>Views</em> displace near caches.
  *   <li><em>Near caches</em> get at most a quarter of the heap.
- *   <li><em>Streams</em> get at most an eighth, for the changes that their listeners have not handled.
+ *   <li><em>Streams</em> get at most an eighth, for the changes that their listeners have not handled, and the keys
+ *       that index queries have returned.
  *   <li><em>Requests</em>, with their results and callbacks, get at most a quarter too. A sixteenth is reserved for them.
  * </ul>
  *

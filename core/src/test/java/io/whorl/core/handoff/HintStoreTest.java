@@ -15,6 +15,7 @@ import static io.whorl.core.handoff.HintFixtures.versions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.handoff.FallbackWrite.FallbackWriteStored;
@@ -23,8 +24,12 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.BrokenInvariantException;
+import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
+import io.whorl.core.state.ClusterChange;
+import io.whorl.core.testing.TestWorld;
+import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
@@ -40,6 +45,25 @@ class HintStoreTest {
     private static final Actor FALLBACK = new Actor(RUN, 0, ActorRole.FALLBACK);
 
     private final HintFixtures node = new HintFixtures();
+
+    @Test
+    void the_counter_of_fallback_writes_is_forgotten_only_with_its_bucket() {
+        TestWorld world = new TestWorld(1);
+        WorldNode member = world.cluster(1).get(0);
+        BucketDefinition bucket = member.bucket("b", BucketOptions.defaults());
+        ReplicaId replica = new ReplicaId(bucket.number(), 0);
+        Mutation put = Mutation.putOrDelete(new byte[1], null, 0);
+        node.hints.write(replica, new byte[1], put, 9, List.of(A), bucket);
+        DotSet issued = DotSet.of(new Dot(FALLBACK, 1));
+
+        node.hints.removeDropped(member.node.state().orElseThrow());
+        node.hints.requirePossible(replica, issued);
+
+        member.change(new ClusterChange.DropBucket(bucket.number()));
+        world.run(1_000);
+        node.hints.removeDropped(member.node.state().orElseThrow());
+        assertThatThrownBy(() -> node.hints.requirePossible(replica, issued)).hasMessageContaining("has made only 0");
+    }
 
     @Test
     void a_key_has_one_merged_hint_per_target() {

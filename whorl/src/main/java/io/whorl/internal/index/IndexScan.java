@@ -7,8 +7,8 @@ import io.whorl.api.RequestKind;
 import io.whorl.api.Scan;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.index.IndexPageFetcher.MatchPage;
-import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.Op;
+import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
 import io.whorl.internal.scan.PagedScan;
@@ -108,7 +108,15 @@ record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit, R
             byte[] behind = position == null ? null : position.entry();
             RequestSender<MatchPage> fetcher = (gateway, callback) ->
                     new IndexPageFetcher(query, behind, limit, returned, gateway, callback).start();
-            return new SingleRequest<>(view.requests(), "query", view.readNanos(), fetcher, decode);
+            return new SingleRequest<>(view.requests(), "query", view.readNanos(), fetcher, page -> {
+                if (returned != null) {
+                    returned.requireNoRepetition(page.matches());
+                    if (page.last().isEmpty()) {
+                        returned.release();
+                    }
+                }
+                return decode.apply(page);
+            });
         });
     }
 
@@ -144,7 +152,7 @@ record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit, R
 
     private void remember(List<IndexMatch> matches) {
         if (returned != null) {
-            matches.forEach(returned::add);
+            returned.addAll(matches);
         }
     }
 
@@ -154,9 +162,12 @@ record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit, R
         if (query.hasOneTerm()) {
             return this;
         }
-        Platform platform = query.view().requests().platform();
+        RequestDispatcher requests = query.view().requests();
         return new IndexScan<>(
-                query, position, limit, new ReturnedKeys(platform.currentTimeMillis(), platform.maxHeapBytes()));
+                query,
+                position,
+                limit,
+                new ReturnedKeys(requests.platform().currentTimeMillis(), requests.scanMemory()));
     }
 
     private String token(byte[] entry) {

@@ -1,9 +1,14 @@
 package io.whorl.internal.index;
 
+import io.whorl.api.OverloadedException;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.version.HybridTimestamp;
+import io.whorl.internal.request.ScanMemory;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.List;
 
 /**
  * The keys that one pass over a range of an index has returned. The pass skips their further entries without reading the
@@ -15,17 +20,20 @@ import java.security.NoSuchAlgorithmException;
  * entries, and those that were written during the pass. A key that is missing here costs a read, and is returned again
  * only if its term has moved.
  *
+ * <p>A pass whose table has reached its limit, or was evicted from the {@link ScanMemory}, continues until it meets a key that
+ * it may have returned before. Only a key that was written during the pass can be one.
+ *
  * <p>Thread-safe, because a page that has timed out may still be running when the caller fetches it again.
  */
-final class ReturnedKeys {
+final class ReturnedKeys implements ScanMemory.EvictableState {
     /** This many keys take 4 MiB. */
     static final int ALL_KEYS_UP_TO = 100_000;
 
-    private static final int HEAP_DIVISOR = 16;
     private static final long MAX_TABLE_BYTES = 1 << 30;
     private static final int INITIAL_LONGS = 64;
 
     private final long startMillis;
+    private final ScanMemory memory;
     private final long maxTableBytes;
 
     /** Null until a key is added, which a pass of one page never does. */
@@ -36,9 +44,46 @@ final class ReturnedKeys {
 
     private int size;
 
-    ReturnedKeys(long startMillis, long maxHeapBytes) {
+    /** Whether keys are missing for lack of memory. */
+    private boolean hasForgotten;
+
+    ReturnedKeys(long startMillis, ScanMemory memory) {
         this.startMillis = startMillis;
-        this.maxTableBytes = Math.min(MAX_TABLE_BYTES, maxHeapBytes / HEAP_DIVISOR);
+        this.memory = memory;
+        this.maxTableBytes = Math.min(MAX_TABLE_BYTES, memory.maxBytes());
+    }
+
+    /** Adds the keys of a page that is not the last. */
+    void addAll(List<IndexMatch> matches) {
+        matches.forEach(this::add);
+        memory.charge(this, bytes());
+    }
+
+    /** Ends the charge, after the last page. */
+    void release() {
+        memory.charge(this, 0);
+    }
+
+    private synchronized long bytes() {
+        return (long) table.length * Long.BYTES;
+    }
+
+    @Override
+    public synchronized void evict() {
+        table = new long[INITIAL_LONGS];
+        size = 0;
+        hasForgotten = true;
+    }
+
+    /** Throws if a page may repeat a key that was forgotten for lack of memory. */
+    synchronized void requireNoRepetition(List<IndexMatch> matches) {
+        if (hasForgotten && matches.stream().anyMatch(this::isWrittenDuringPass)) {
+            throw new OverloadedException(
+                    Duration.ofNanos(MemoryAccount.RETRY_NANOS),
+                    "the query has met a key that was written since it began, and lacks the heap to remember whether it has returned that key. All queries together may take "
+                            + memory.maxBytes()
+                            + " bytes for their keys. Run fewer queries at once, narrow the range, read it with page(), or raise -Xmx");
+        }
     }
 
     synchronized boolean contains(byte[] key) {
@@ -65,7 +110,8 @@ final class ReturnedKeys {
         if (size < table.length / 2 / 8 * 7) {
             return true;
         }
-        if (2L * table.length * Long.BYTES > maxTableBytes) {
+        if (hasForgotten || 2 * bytes() > maxTableBytes) {
+            hasForgotten = true;
             return false;
         }
         long[] old = table;

@@ -48,6 +48,7 @@ public final class RequestDispatcher {
     private final TransactionAdmission transactions;
     private final UpdateQueues updates;
     private final BulkThrottle bulkThrottle;
+    private final ScanMemory scanMemory;
     private volatile boolean crashed;
     private volatile boolean abandoning;
     private volatile boolean stopped;
@@ -79,6 +80,7 @@ public final class RequestDispatcher {
         this.transactions = new TransactionAdmission(platform);
         this.updates = new UpdateQueues(this);
         this.bulkThrottle = new BulkThrottle(platform);
+        this.scanMemory = new ScanMemory(platform, callbacks.memory(), platform.maxHeapBytes());
     }
 
     public Platform platform() {
@@ -137,6 +139,11 @@ public final class RequestDispatcher {
             throw FailureTranslator.exception(RequestFailures.noMemory(memory()));
         }
         memory().charge(bytes);
+    }
+
+    /** Returns the part of the account for what scans remember between their pages. */
+    public ScanMemory scanMemory() {
+        return scanMemory;
     }
 
     /** Returns the queues that serialize the updates of each key. */

@@ -1,21 +1,40 @@
 package io.whorl.internal.index;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.api.Codec;
+import io.whorl.api.OverloadedException;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.HybridClock;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.ScanMemory;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReturnedKeysTest {
     private static final long START_MILLIS = 1_000_000;
+
+    private final MemoryAccount account = new MemoryAccount(64 << 20);
+
+    private ScanMemory memory(long heapBytes) {
+        return new ScanMemory(Platform.system(), account, heapBytes);
+    }
+
+    /** Returns a pass whose table takes 128 KiB. */
+    private static ReturnedKeys pass(ScanMemory memory) {
+        ReturnedKeys returned = new ReturnedKeys(START_MILLIS, memory);
+        returned.addAll(
+                IntStream.range(0, 5_000).mapToObj(n -> match(n, 1, false)).toList());
+        return returned;
+    }
 
     private static byte[] key(int number) {
         return Codec.int32().encode(number);
@@ -30,7 +49,7 @@ class ReturnedKeysTest {
 
     @Test
     void a_long_pass_adds_only_the_keys_that_are_likely_to_come_again() {
-        ReturnedKeys returned = new ReturnedKeys(START_MILLIS, 64 << 20);
+        ReturnedKeys returned = new ReturnedKeys(START_MILLIS, memory(64 << 20));
         IntStream.range(0, ReturnedKeys.ALL_KEYS_UP_TO).forEach(n -> returned.add(match(n, 1, false)));
 
         returned.add(match(-1, START_MILLIS - 1, false));
@@ -43,10 +62,39 @@ class ReturnedKeysTest {
 
     @Test
     void stops_growing_at_its_share_of_the_heap() {
-        ReturnedKeys returned = new ReturnedKeys(START_MILLIS, 16 * 16 * 1_024);
+        ReturnedKeys returned = new ReturnedKeys(START_MILLIS, memory(16 * 16 * 1_024));
         IntStream.range(0, 2_000).forEach(n -> returned.add(match(n, 1, true)));
 
         assertThat(IntStream.range(0, 2_000).filter(n -> returned.contains(key(n))))
                 .hasSizeBetween(512, 1_024);
+    }
+
+    @Test
+    void passes_share_one_limit_at_which_the_idlest_forgets_its_keys() {
+        ScanMemory memory = memory(4 << 20);
+        ReturnedKeys busy = pass(memory);
+        ReturnedKeys idle = pass(memory);
+        busy.addAll(List.of());
+
+        ReturnedKeys latest = pass(memory);
+
+        assertThat(account.streamBytes()).isEqualTo(256 << 10);
+        assertThat(List.of(busy, idle, latest))
+                .map(pass -> pass.contains(key(0)))
+                .containsExactly(true, false, true);
+        List.of(busy, idle, latest).forEach(ReturnedKeys::release);
+        assertThat(account.streamBytes()).isZero();
+    }
+
+    @Test
+    void a_pass_without_memory_fails_only_for_a_key_that_it_may_have_returned() {
+        account.addViewBytes(account.bytesLeftForViews());
+        ReturnedKeys returned = pass(memory(64 << 20));
+
+        returned.requireNoRepetition(List.of(match(-1, START_MILLIS - 1, false)));
+
+        assertThatThrownBy(() -> returned.requireNoRepetition(List.of(match(0, START_MILLIS, false))))
+                .isInstanceOf(OverloadedException.class)
+                .hasMessageContaining("raise -Xmx");
     }
 }

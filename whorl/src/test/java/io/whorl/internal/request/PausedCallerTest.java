@@ -13,6 +13,7 @@ import io.whorl.internal.platform.Platform;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
@@ -68,8 +69,15 @@ class PausedCallerTest {
                 (proxy, method, arguments) -> method.getName().equals("meters") ? new Meters() : new NodeId(1));
         CombiningLaneGroup lanes = new CombiningLaneGroup(0, Thread::new, 1, thrown -> {});
         try {
+            CallbackExecutor callbacks = new CallbackExecutor(
+                    platform,
+                    Optional.of(Runnable::run),
+                    Thread::new,
+                    TIMEOUT_NANOS,
+                    lanes.cluster()::schedule,
+                    lanes::afterTask);
             RequestDispatcher requests = new RequestDispatcher(
-                    platform, PlantedBugs.NONE, gateway, lanes, null, new InFlightCounter(platform), () -> null);
+                    platform, PlantedBugs.NONE, gateway, lanes, callbacks, new InFlightCounter(platform), () -> null);
             BulkSender<String> bulk =
                     new BulkSender<>(requests, RequestKind.PUT, 1, TIMEOUT_NANOS, (node, index, nanos, callback) -> {
                         now += PAUSE_NANOS;
