@@ -132,13 +132,9 @@ class SelfReplacementTest {
 
     @Test
     void a_database_that_still_opens_passes_its_writes_on() throws IOException {
-        cluster.eventually("the bucket", () -> notes().get(1));
-        cluster.awaitHealthy();
-        cluster.stop(1);
-        cluster.stop(2);
-        notes().with(WriteOptions.quorum(1)).put(1, 42);
+        putOnFirstNodeAlone();
         cluster.stop(0);
-        damageUnusedTable();
+        damageUnusedTable(directory);
 
         IntStream.of(1, 2, 0).forEach(cluster::start);
         awaitReplaced();
@@ -148,13 +144,78 @@ class SelfReplacementTest {
     }
 
     @Test
+    void a_database_that_does_not_open_is_kept_if_it_alone_has_a_write() throws IOException {
+        putOnFirstNodeAlone();
+        cluster.stop(0);
+        toggleDamage();
+        addDiscardableDatabase();
+
+        IntStream.of(1, 2, 0).forEach(cluster::start);
+        awaitNewId();
+        cluster.eventually(
+                "the deletion", () -> assertThat(directory.resolve("damaged-0")).doesNotExist());
+
+        assertThat(directory.resolve("damaged-1/rocks/CURRENT")).exists();
+    }
+
+    @Test
+    void a_database_that_does_not_open_is_deleted_if_the_peers_have_received_its_writes() throws IOException {
+        putOnFirstNodeAlone();
+        assertThat(directory.resolve("rocks/REPLICATED")).doesNotExist();
+        IntStream.of(1, 2).forEach(cluster::start);
+        cluster.eventually("the marker", () -> {
+            load.run(0, 3);
+            assertThat(directory.resolve("rocks/REPLICATED")).exists();
+        });
+        cluster.stop(0);
+        toggleDamage();
+
+        cluster.start(0);
+        awaitReplaced();
+
+        assertThat(notes().get(1)).contains(42);
+    }
+
+    @Test
+    void a_damaged_database_is_kept_while_a_member_is_down() throws IOException {
+        cluster.stop(0);
+        cluster.stop(2);
+        Path damaged = addDiscardableDatabase();
+        cluster.start(0);
+
+        // Each remainder is deleted in a later poll than the previous one, unless it appears within milliseconds.
+        for (int poll = 0; poll < 4; poll++) {
+            Path remainder = Files.createDirectory(directory.resolve("damaged-9"));
+            cluster.eventually("a poll", () -> assertThat(remainder).doesNotExist());
+        }
+        assertThat(damaged).exists();
+
+        cluster.start(2);
+        cluster.eventually("the deletion", () -> assertThat(damaged).doesNotExist());
+    }
+
+    @Test
+    void two_damaged_nodes_are_replaced_one_after_the_other() throws IOException {
+        String secondId = cluster.node(1).nodeId();
+        cluster.stop(0);
+        cluster.stop(1);
+        damageUnusedTable(directory);
+        damageUnusedTable(cluster.directory(1));
+
+        IntStream.of(0, 1).forEach(cluster::start);
+        cluster.eventually(
+                "a new id", () -> assertThat(cluster.node(1).nodeId()).isNotEqualTo(secondId));
+
+        awaitReplaced();
+    }
+
+    @Test
     void a_database_that_was_not_handed_over_is_kept_and_a_late_admission_is_repeated() throws IOException {
         cluster.stop(0);
-        damageUnusedTable();
+        damageUnusedTable(directory);
         Files.createFile(directory.resolve("rocks/HANDING-OVER"));
-        // The deletion of this database shows that the node has considered the other one too.
-        Path older = Files.createDirectories(directory.resolve("damaged-0/rocks"));
-        Files.copy(directory.resolve("rocks/REJOIN"), older.resolve("REJOIN"));
+        Files.delete(directory.resolve("rocks/REPLICATED"));
+        addDiscardableDatabase();
         cluster.start(0);
         awaitReplaced();
 
@@ -170,8 +231,8 @@ class SelfReplacementTest {
     @Test
     void a_failed_or_killed_attempt_falls_back_to_the_database() throws IOException {
         IntStream.range(0, DiskCluster.FOUNDERS).forEach(cluster::stop);
-        damageUnusedTable();
-        Files.createFile(directory.resolve("rocks/HANDED-OVER"));
+        damageUnusedTable(directory);
+        Files.createFile(directory.resolve("rocks/HANDING-OVER"));
 
         assertThatThrownBy(() -> NodeEnvironment.production()
                         .open(
@@ -200,7 +261,7 @@ class SelfReplacementTest {
         cluster.eventually("the bucket", () -> notes().get(1));
         cluster.awaitHealthy();
         cluster.stop(0);
-        damageUnusedTable();
+        damageUnusedTable(directory);
         Set<Long> requests = new ConcurrentSkipListSet<>();
 
         cluster.start(0, message -> {
@@ -219,12 +280,28 @@ class SelfReplacementTest {
         assertThat(FileDamage.files(directory, "damaged-.*")).isEmpty();
     }
 
+    private void putOnFirstNodeAlone() {
+        cluster.eventually("the bucket", () -> notes().get(1));
+        cluster.awaitHealthy();
+        cluster.stop(1);
+        cluster.stop(2);
+        notes().with(WriteOptions.quorum(1)).put(1, 42);
+    }
+
+    /** The deletion of this database shows that the node has considered all others too. */
+    private Path addDiscardableDatabase() throws IOException {
+        Path database = Files.createDirectories(directory.resolve("damaged-0/rocks"));
+        Files.copy(directory.resolve("rocks/REJOIN"), database.resolve("REJOIN"));
+        Files.createFile(database.resolve("REPLICATED"));
+        return database;
+    }
+
     private Bucket<Integer, Integer> notes() {
         return cluster.node(0).bucket("notes", Codec.int32(), Codec.int32());
     }
 
     /** Adds a table file that is beyond repair, and that the node has no reason to read. */
-    private void damageUnusedTable() throws IOException {
+    private static void damageUnusedTable(Path directory) throws IOException {
         SplittableRandom random = new SplittableRandom(2);
         try (RocksStorageEngine engine = RocksStorageEngine.open(directory, RocksOptions.defaults())) {
             for (byte i = 0; i < 10; i++) {
@@ -241,10 +318,14 @@ class SelfReplacementTest {
         new DamageMarker(table.getParent()).write(table.getFileName().toString(), "a test");
     }
 
-    private void awaitReplaced() {
+    private void awaitNewId() {
         cluster.eventually(
                 "a new id", () -> assertThat(cluster.node(0).nodeId()).isNotEqualTo(originalId));
         cluster.awaitHealthy();
+    }
+
+    private void awaitReplaced() {
+        awaitNewId();
         cluster.eventually("the deletion", () -> FileDamage.assertGone(directory));
         cluster.eventually("three copies", load::assertFullyReplicated);
         load.verify(0);

@@ -4,6 +4,7 @@ import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.store.StoredSize;
+import io.whorl.core.store.layout.ReplicaKeys;
 import java.util.List;
 import org.rocksdb.RocksDBException;
 
@@ -47,11 +48,13 @@ final class BatchAdmission {
                 .anyMatch(change -> change instanceof WriteBatch.PutEntry && change.space() != Space.META);
     }
 
+    /** Omits the entries of the whole node. The cluster lane writes them, and a delay would make the node look dead. */
     private static long putBytes(WriteBatch batch) {
         long bytes = 0;
         List<BatchOperation> changes = batch.changes();
         for (int i = 0; i < changes.size(); i++) {
-            if (changes.get(i) instanceof WriteBatch.PutEntry put) {
+            if (changes.get(i) instanceof WriteBatch.PutEntry put
+                    && (put.space() != Space.META || ReplicaKeys.isOfReplica(put.key()))) {
                 bytes += 1L + put.keyLength() + put.valueLength();
             }
         }

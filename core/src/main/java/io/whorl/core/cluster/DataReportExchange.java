@@ -6,6 +6,7 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.message.DataMessage;
 import io.whorl.core.message.DataMessage.BucketKeyCount;
+import io.whorl.core.message.DataMessage.DamageReport;
 import io.whorl.core.message.DataMessage.DataReport;
 import io.whorl.core.message.DataMessage.DataReportRequest;
 import io.whorl.core.meter.Counter;
@@ -148,7 +149,8 @@ public final class DataReportExchange {
             if (incarnation.isPresent()
                     && !Objects.equals(
                             notifiedIncarnations.put(member, incarnation.getAsLong()), incarnation.getAsLong())) {
-                outbox.send(member, context.epoch(), new DataReport(0, isPersistent, 0, 0, localCounts, 0, 0));
+                outbox.send(
+                        member, context.epoch(), new DataReport(0, isPersistent, 0, 0, localCounts, Optional.empty()));
             }
         }
     }
@@ -347,14 +349,16 @@ public final class DataReportExchange {
                 long hints = hintBudget.targets().stream()
                         .mapToLong(target -> target.count())
                         .sum();
-                int damaged =
-                        statuses.stream().mapToInt(LaneStatus::damagedReplicas).sum();
-                int lagging = statuses.stream()
-                        .mapToInt(lane ->
-                                lane.lagging(this::isBetweenReachableReaders).size())
-                        .sum();
+                DamageReport damage = new DamageReport(
+                        statuses.stream()
+                                .flatMap(lane -> lane.damagedReplicas().stream())
+                                .toList(),
+                        statuses.stream()
+                                .flatMap(lane -> lane.lagging(this::isBetweenReachableReaders).stream())
+                                .toList(),
+                        survey.isStopping());
                 callback.accept(
-                        new DataReport(requestId, isPersistent, unfinished, hints, localCounts, damaged, lagging));
+                        new DataReport(requestId, isPersistent, unfinished, hints, localCounts, Optional.of(damage)));
             }
         });
     }

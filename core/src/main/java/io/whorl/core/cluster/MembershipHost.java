@@ -255,8 +255,8 @@ public final class MembershipHost implements MembershipContext {
     }
 
     @Override
-    public Optional<String> incompleteReplicas() {
-        return cluster.dataReports().survey().incompleteReplicas();
+    public Optional<String> incompleteReplicas(NodeId replaced) {
+        return cluster.dataReports().survey().incompleteReplicas(replaced);
     }
 
     @Override

@@ -1,10 +1,15 @@
 package io.whorl.core.cluster;
 
+import io.whorl.core.message.DataMessage.DamageReport;
 import io.whorl.core.message.DataMessage.DataReport;
+import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.runtime.Outbox;
+import io.whorl.core.state.ClusterState;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +19,8 @@ import java.util.function.Predicate;
 /**
  * Asks the reachable members whether their replicas are intact, before a damaged database is given up. The cluster state
  * shows only which replicas exist. The caller polls on the cluster lane, and each call requests reports for a later one.
+ *
+ * <p>Only the partitions of the damaged node matter, so that unrelated damage does not delay its replacement.
  */
 public final class ReplicaSurvey {
     private static final long INTERVAL_NANOS = 500_000_000L;
@@ -30,39 +37,129 @@ public final class ReplicaSurvey {
     private long requestedAt;
     private String lastObstacle = NO_REPORTS;
 
+    /** Read on the lane that builds this node's report. */
+    private volatile boolean isStopping;
+
+    private boolean hasOlderMember;
+
     ReplicaSurvey(NodeContext context, Outbox outbox, DataReportExchange reports) {
         this.context = context;
         this.outbox = outbox;
         this.reports = reports;
     }
 
-    /** Returns true if every other reachable member has just reported that it has no damaged replica. */
+    /** Returns true if the reachable members have just reported no damage for which they need this node's replicas. */
     public boolean arePeersIntact() {
-        return poll().filter(responses -> responses.entrySet().stream()
-                        .allMatch(report -> report.getKey().equals(context.id())
-                                || report.getValue().damagedReplicas() == 0))
+        return poll().filter(responses -> findDamaged(responses, context.id()).isEmpty())
                 .isPresent();
     }
 
+    /** Returns true if a member has responded whose version does not survey its peers. */
+    public boolean hasOlderMember() {
+        return hasOlderMember;
+    }
+
+    /**
+     * Returns true if this node may stop to replace its database. Two nodes that stopped together could each be needed to
+     * admit the other. A node therefore announces its stop, and proceeds if later reports show no other announcement. Of two
+     * nodes, the one with the higher id withdraws.
+     */
+    public boolean requestStop() {
+        if (requestId == 0) {
+            isStopping = true;
+        }
+        Map<NodeId, DataReport> responses = poll().orElse(null);
+        if (responses == null) {
+            return false;
+        }
+        Optional<NodeId> rival = findPeer(
+                responses,
+                context.id(),
+                report -> report.damage().filter(DamageReport::stopping).isPresent());
+        boolean wasAnnounced = isStopping;
+        isStopping = findDamaged(responses, context.id()).isEmpty()
+                && rival.filter(peer -> peer.compareTo(context.id()) < 0).isEmpty();
+        if (isStopping && !wasAnnounced) {
+            requestId = 0; // The pending reports may predate the announcement.
+        }
+        return isStopping && wasAnnounced && rival.isEmpty();
+    }
+
+    /** Ends the announcement of {@link #requestStop}. */
+    public void withdrawStop() {
+        isStopping = false;
+    }
+
+    boolean isStopping() {
+        return isStopping;
+    }
+
     /** See {@link io.whorl.core.membership.MembershipContext#incompleteReplicas}. */
-    Optional<String> incompleteReplicas() {
-        Optional<String> obstacle = poll().map(this::describeIncomplete).orElse(Optional.of(lastObstacle));
+    Optional<String> incompleteReplicas(NodeId replaced) {
+        Optional<String> obstacle =
+                poll().map(responses -> describeIncomplete(responses, replaced)).orElse(Optional.of(lastObstacle));
         lastObstacle = obstacle.orElse(NO_REPORTS);
         return obstacle;
     }
 
-    private Optional<String> describeIncomplete(Map<NodeId, DataReport> responses) {
-        return find(responses, report -> report.damagedReplicas() > 0)
-                .map(member -> "member " + member + " has quarantined replicas")
-                .or(() -> find(responses, report -> report.laggingReplicas() > 0)
-                        .map(member -> "member " + member + " and its peers have not caught up with each other"));
+    private Optional<String> describeIncomplete(Map<NodeId, DataReport> responses, NodeId replaced) {
+        return findDamaged(responses, replaced)
+                .map(member -> "member " + context.describe(member)
+                        + (responses.get(member).damage().isPresent()
+                                ? " has quarantined replicas"
+                                : ", which runs an older version, has incomplete replicas"))
+                .or(() -> findPeer(responses, replaced, report -> lagsInPartitionOf(replaced, report))
+                        .map(member -> "member " + context.describe(member)
+                                + " and its peers have not caught up with each other"));
     }
 
-    private Optional<String> find(Map<NodeId, DataReport> responses, Predicate<DataReport> condition) {
+    /** An older version reports only how many replicas are incomplete, which includes the quarantined ones. */
+    private Optional<NodeId> findDamaged(Map<NodeId, DataReport> responses, NodeId replaced) {
+        return findPeer(
+                responses,
+                replaced,
+                report -> report.damage()
+                        .map(damage ->
+                                damage.damaged().stream().anyMatch(replica -> needs(replica, replaced, responses)))
+                        .orElse(report.incompleteReplicas() > 0));
+    }
+
+    /** Any majority has every change of a register. Other writes may have had a lower quorum than their bucket. */
+    private boolean needs(ReplicaId damaged, NodeId replaced, Map<NodeId, DataReport> responses) {
+        ClusterState state = context.newestState();
+        if (!hasSlot(state, replaced, damaged)) {
+            return false;
+        }
+        BucketDefinition bucket = state.bucket(damaged.bucket()).orElseThrow();
+        ReplicaSlots slots = state.slots(bucket, damaged.partition());
+        long intact = slots.readers().stream()
+                .filter(reader -> !reader.equals(replaced) && responses.containsKey(reader))
+                .flatMap(reader -> responses.get(reader).damage().stream())
+                .filter(damage -> !damage.damaged().contains(damaged))
+                .count();
+        return !bucket.options().linearizable() || intact <= slots.readSlotCount() / 2;
+    }
+
+    private boolean lagsInPartitionOf(NodeId replaced, DataReport report) {
+        return report.damage().stream()
+                .flatMap(damage -> damage.lagging().stream())
+                .anyMatch(replica -> hasSlot(context.newestState(), replaced, replica));
+    }
+
+    private static boolean hasSlot(ClusterState state, NodeId node, ReplicaId replica) {
+        return replica.partition() < state.ring().partitions()
+                && state.bucket(replica.bucket())
+                        .filter(bucket ->
+                                state.slots(bucket, replica.partition()).nodes().anyMatch(node::equals))
+                        .isPresent();
+    }
+
+    /** Returns the peer of a node that has the lowest id among those whose report meets a condition. */
+    private static Optional<NodeId> findPeer(
+            Map<NodeId, DataReport> responses, NodeId node, Predicate<DataReport> condition) {
         return responses.keySet().stream()
-                .filter(member -> condition.test(responses.get(member)))
-                .findFirst()
-                .map(context::describe);
+                .filter(member -> !member.equals(node) && condition.test(responses.get(member)))
+                .findFirst();
     }
 
     /** Returns empty unless all reachable members have responded to a recent request. */
@@ -76,6 +173,8 @@ public final class ReplicaSurvey {
         Map<NodeId, DataReport> responses = new TreeMap<>();
         members.forEach(
                 member -> reports.response(member, requestId).ifPresent(report -> responses.put(member, report)));
+        hasOlderMember |=
+                responses.values().stream().anyMatch(report -> report.damage().isEmpty());
         long now = context.ports().cluster().nanoTime();
         boolean isRecent = requestId != 0 && now - requestedAt < MAX_AGE_NANOS;
         boolean isComplete = !members.isEmpty() && responses.size() == members.size();

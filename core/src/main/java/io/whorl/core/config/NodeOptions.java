@@ -73,6 +73,9 @@ public final class NodeOptions {
     /** The only cluster that the node may join, because it has set aside a damaged database of that cluster. Set by the host. */
     public static final ConfigOption<ClusterId> REJOINS = ConfigOption.optional("rejoins");
 
+    /** Runs on a lane before the node acknowledges a write that may be in no other node's replica. Set by the host. */
+    public static final ConfigOption<Runnable> ON_SOLE_COPY = ConfigOption.optional("onSoleCopy");
+
     /** Whether the node's data survives a restart. Set by the host. */
     public static final ConfigOption<Boolean> PERSISTENT = of("persistent", true);
 

@@ -51,7 +51,8 @@ public final class ShardContext implements ReplicaContext {
             LongConsumer requireSpace,
             Consumer<NodeEvent> events,
             PlantedBugs bugs,
-            int maxRecordBytes) {}
+            int maxRecordBytes,
+            Runnable onSoleCopy) {}
 
     /** The data of one shard, and the means of writing it to disk. */
     public record ShardStorage(
@@ -328,6 +329,11 @@ public final class ShardContext implements ReplicaContext {
     }
 
     // ---- what the shard's writes have in common
+
+    /** Called before this node acknowledges a write that may be in no other node's replica. */
+    public void onSoleCopy() {
+        node.onSoleCopy.run();
+    }
 
     /** Returns the largest record that a put may produce, in bytes of values. */
     public int maxRecordBytes() {

@@ -145,7 +145,7 @@ final class JoinHandler {
 
     /** A damaged database is deleted after the rebuild, so the other replicas must not only exist, but have their data. */
     private boolean defersDamaged(NodeId from, NodeId member) {
-        Optional<String> obstacle = context.incompleteReplicas();
+        Optional<String> obstacle = context.incompleteReplicas(member);
         obstacle.ifPresent(reason -> context.send(
                 from,
                 new ClusterMessage.JoinDeferred("it may have the last copy of some writes while " + reason

@@ -64,10 +64,11 @@ public interface MembershipContext {
     Optional<Boolean> isPersistent(NodeId member);
 
     /**
-     * Describes why the reachable members may lack data, or returns empty if they have just reported that their replicas are
-     * intact and have caught up with each other. A call requests these reports, so the caller has to repeat it.
+     * Describes why the reachable members may lack data that a member has, or returns empty if they have just reported that
+     * their replicas of its partitions are intact and have caught up with each other. A call requests these reports, so the
+     * caller has to repeat it.
      */
-    Optional<String> incompleteReplicas();
+    Optional<String> incompleteReplicas(NodeId replaced);
 
     /** Returns the connected nodes, ordered by id. */
     List<Contact> contacts();

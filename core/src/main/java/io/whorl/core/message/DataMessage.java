@@ -1,7 +1,9 @@
 package io.whorl.core.message;
 
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -24,9 +26,7 @@ public sealed interface DataMessage extends ClusterMessage {
      * @param incompleteReplicas the number of the sender's replicas that are missing data or cannot be relied on yet
      * @param hints the number of hints that the sender stores for other nodes
      * @param buckets the sender's share of each bucket
-     * @param damagedReplicas the number of replicas that have found unreadable data; 0 from an older node
-     * @param laggingReplicas the number of replicas that have yet to catch up with a reachable peer, apart from those that
-     *     are being moved; 0 from an older node
+     * @param damage empty in an unsolicited report, and from an older node
      */
     record DataReport(
             long request,
@@ -34,11 +34,24 @@ public sealed interface DataMessage extends ClusterMessage {
             int incompleteReplicas,
             long hints,
             List<BucketKeyCount> buckets,
-            int damagedReplicas,
-            int laggingReplicas)
+            Optional<DamageReport> damage)
             implements DataMessage {
         public DataReport {
             buckets = List.copyOf(buckets);
+        }
+    }
+
+    /**
+     * What the other members need to know before a damaged database is given up.
+     *
+     * @param damaged the replicas that may lack writes because of unreadable data
+     * @param lagging the replicas that have yet to catch up with a reachable peer, apart from those that are being moved
+     * @param stopping true if the sender is about to stop, in order to replace its database
+     */
+    record DamageReport(List<ReplicaId> damaged, List<ReplicaId> lagging, boolean stopping) {
+        public DamageReport {
+            damaged = List.copyOf(damaged);
+            lagging = List.copyOf(lagging);
         }
     }
 

@@ -10,6 +10,7 @@ import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.runtime.ConnectionTable;
 import io.whorl.core.runtime.LivenessTable;
 import io.whorl.core.runtime.MemberSnapshot;
@@ -22,7 +23,9 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.StoredSize;
+import io.whorl.core.version.DotSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -180,7 +183,7 @@ public final class NodeMonitor {
     }
 
     /** See {@link io.whorl.core.shard.ShardGroup#findUnsharedWrites}. */
-    public void findUnsharedWrites(Consumer<Boolean> consumer) {
+    public void findUnsharedWrites(Consumer<Map<ReplicaId, DotSet>> consumer) {
         shards.findUnsharedWrites(consumer);
     }
 

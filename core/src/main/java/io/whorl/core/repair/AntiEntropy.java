@@ -203,16 +203,18 @@ public final class AntiEntropy {
     }
 
     /**
-     * Returns the replicas that have a write which no other replica node is known to have. Quarantined replicas are
+     * Returns the writes that no other replica node is known to have. Quarantined replicas are
      * omitted, because they may be unable to send it.
      */
-    public List<ReplicaId> withUnsharedWrites() {
-        return replicas.values().stream()
-                .map(LocalReplica::replica)
-                .filter(replica -> !replica.health().isQuarantined()
-                        && !seenByPeers(replica.id()).containsAll(replica.seen()))
-                .map(Replica::id)
-                .toList();
+    public Map<ReplicaId, DotSet> unsharedWrites() {
+        Map<ReplicaId, DotSet> unshared = new TreeMap<>();
+        replicas.forEach((id, local) -> {
+            if (!local.replica().health().isQuarantined()) {
+                unshared.put(id, local.replica().seen().minus(seenByPeers(id)));
+            }
+        });
+        unshared.values().removeIf(DotSet::isEmpty);
+        return unshared;
     }
 
     private DotSet seenByPeers(ReplicaId id) {

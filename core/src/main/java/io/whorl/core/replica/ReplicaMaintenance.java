@@ -100,6 +100,11 @@ public final class ReplicaMaintenance {
         store.quarantine(StorageException.repairable("damaged blocks were removed from a file", null));
     }
 
+    /** See {@link HealthTracker#isRefilled}. */
+    public boolean isRefilled() {
+        return healthTracker.isRefilled(store.seen());
+    }
+
     /** Marks the replica as healthy, because it is rebuilt, has caught up, or its loss was accepted. */
     public void markHealthy() {
         steps.run(() -> {

@@ -19,6 +19,7 @@ import java.util.function.Predicate;
  * @param replicas the number of its replicas
  * @param catchingUp how many of them reject strict reads until they have caught up
  * @param quarantined the reason for each quarantined replica
+ * @param refilled the quarantined replicas that have received all their lost writes again
  * @param repair how far each replica differs from each of its peers
  * @param moves the slot moves that this lane drives
  * @param nanosSinceContact for each peer, the nanoseconds since anti-entropy last received a message from it
@@ -29,6 +30,7 @@ public record LaneStatus(
         int replicas,
         int catchingUp,
         SortedMap<ReplicaId, String> quarantined,
+        List<ReplicaId> refilled,
         List<RepairStatus> repair,
         List<DrivenMoveStatus> moves,
         SortedMap<NodeId, Long> nanosSinceContact,
@@ -36,6 +38,7 @@ public record LaneStatus(
 
     public LaneStatus {
         quarantined = Collections.unmodifiableSortedMap(new TreeMap<>(quarantined));
+        refilled = List.copyOf(refilled);
         repair = List.copyOf(repair);
         moves = List.copyOf(moves);
         nanosSinceContact = Collections.unmodifiableSortedMap(new TreeMap<>(nanosSinceContact));
@@ -64,8 +67,11 @@ public record LaneStatus(
         return lacking;
     }
 
-    /** Returns the number of replicas that have found unreadable data, including those of registers. */
-    public int damagedReplicas() {
-        return quarantined.size() + registers.unreadable().size();
+    /** Returns the replicas that may lack writes because of unreadable data, including those of registers. */
+    public TreeSet<ReplicaId> damagedReplicas() {
+        TreeSet<ReplicaId> damaged = new TreeSet<>(quarantined.keySet());
+        refilled.forEach(damaged::remove);
+        damaged.addAll(registers.unreadable().keySet());
+        return damaged;
     }
 }

@@ -10,6 +10,7 @@ import io.whorl.core.request.RegisterHost;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.transfer.DrivenMoveStatus;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -42,14 +43,19 @@ final class LaneStatusReporter {
      */
     LaneStatus status(List<DrivenMoveStatus> moves) {
         SortedMap<ReplicaId, String> quarantined = new TreeMap<>();
+        List<ReplicaId> refilled = new ArrayList<>();
         for (Replica replica : replicas.openReplicas()) {
             replica.quarantineReason().ifPresent(reason -> quarantined.put(replica.id(), reason));
+            if (replica.maintenance().isRefilled()) {
+                refilled.add(replica.id());
+            }
         }
         return new LaneStatus(
                 lane,
                 replicas.size(),
                 catchingUp(),
                 quarantined,
+                refilled,
                 antiEntropy.status(),
                 moves,
                 new TreeMap<>(antiEntropy.nanosSinceLastMessage()),

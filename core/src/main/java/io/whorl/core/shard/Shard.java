@@ -58,7 +58,8 @@ import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.transfer.SlotMover;
 import io.whorl.core.transfer.StoppedReads;
-import java.util.List;
+import io.whorl.core.version.DotSet;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -235,7 +236,8 @@ public final class Shard {
                 nodeContext.diskSpace()::requireSpace,
                 nodeContext::emit,
                 nodeContext.bugs(),
-                nodeContext.options().get(NodeOptions.MAX_RECORD_BYTES));
+                nodeContext.options().get(NodeOptions.MAX_RECORD_BYTES),
+                nodeContext.options().find(NodeOptions.ON_SOLE_COPY).orElse(() -> {}));
     }
 
     // ---- submitting tasks to the lane, from any thread
@@ -547,10 +549,10 @@ public final class Shard {
     }
 
     /** See {@link ShardGroup#findUnsharedWrites}. */
-    boolean hasUnsharedWrites() {
-        List<ReplicaId> unshared = antiEntropy.withUnsharedWrites();
-        nodeContext.runGuarded(() -> unshared.forEach(antiEntropy::refresh));
-        return !unshared.isEmpty();
+    Map<ReplicaId, DotSet> unsharedWrites() {
+        Map<ReplicaId, DotSet> unshared = antiEntropy.unsharedWrites();
+        nodeContext.runGuarded(() -> unshared.keySet().forEach(antiEntropy::refresh));
+        return unshared;
     }
 
     /** Returns true if no caller, on this node or another, waits for this shard. */

@@ -1,11 +1,14 @@
 package io.whorl.core.shard;
 
 import io.whorl.core.changes.FollowedBuckets;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.spi.Lane;
+import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -66,11 +69,11 @@ public final class ShardGroup {
     }
 
     /**
-     * Asks every shard whether it has a write that no peer is known to have. Each calls the consumer on its own lane. Peers
+     * Asks every shard for the writes that no peer is known to have. Each calls the consumer on its own lane. Peers
      * send no summaries to a draining node, so a running shard also requests their seen-sets for the next call.
      */
-    public void findUnsharedWrites(Consumer<Boolean> consumer) {
-        shards.forEach(shard -> shard.runEvenIfStopped(() -> consumer.accept(shard.hasUnsharedWrites())));
+    public void findUnsharedWrites(Consumer<Map<ReplicaId, DotSet>> consumer) {
+        shards.forEach(shard -> shard.runEvenIfStopped(() -> consumer.accept(shard.unsharedWrites())));
     }
 
     /** Copies out all replicas, in order, for tests and checkers. The consumer is called on one of the lanes. */

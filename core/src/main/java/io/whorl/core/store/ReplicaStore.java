@@ -602,6 +602,7 @@ public final class ReplicaStore {
      */
     public void markHealthy(WriteBatch batch) {
         batch.delete(Space.META, ReplicaKeys.health(id));
+        batch.delete(Space.META, ReplicaKeys.formerSeen(id));
         if (seen.isEmpty()) {
             batch.delete(Space.META, ReplicaKeys.used(id));
         }

@@ -4,21 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.TestPreferenceList;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.shard.ReplicaSnapshot;
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.store.layout.HealthMark;
+import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that only an operator can give up a member that may still have the last copy of some data on its disk. */
 class LastCopyCheckTest {
@@ -264,6 +274,84 @@ class LastCopyCheckTest {
         world.loses = message -> false;
         world.until(() -> nodes.get(2).ready);
         assertThat(nodes.get(0).values(bucket, "twice", 1)).containsExactly("v");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_damaged_node_is_replaced_if_a_quarantined_peer_has_its_writes_back_from_the_third(boolean restarts) {
+        start(3, BucketOptions.defaults());
+        nodes.get(0).delete(bucket, "k0");
+        world.run(30_000);
+        nodes.get(2).kill();
+        damageRecords(nodes.get(1));
+        if (restarts) {
+            startWith(nodes.get(1), nodes.get(1).storage);
+        }
+
+        startAsDamaged(nodes.get(2));
+        world.run(60_000);
+
+        assertThat(nodes.get(2).ready).as(nodes.get(2).waitingFor()).isTrue();
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(nodes.get(1).values(bucket, "k" + i, 3)).isEqualTo(i == 0 ? List.of() : List.of("v"));
+        }
+    }
+
+    @Test
+    void a_second_salvage_does_not_hide_what_the_first_has_lost() {
+        start(3, BucketOptions.defaults());
+        putWithoutFirstNode();
+        damageRecords(nodes.get(1));
+        nodes.get(0).start();
+        world.run(30_000);
+        byte[] mark = StoredValueCodec.sealHealth(HealthMark.unreadable("a test"));
+        nodes.get(1).kill();
+        for (int partition = 0; partition < state().ring().partitions(); partition++) {
+            byte[] key = ReplicaKeys.health(new ReplicaId(bucket.number(), partition));
+            nodes.get(1).storage.apply(new WriteBatch().put(Space.META, key, mark));
+        }
+        nodes.get(1).start();
+        world.until(() -> nodes.get(1).ready);
+
+        startAsDamaged(nodes.get(2));
+        world.run(60_000);
+
+        assertThat(nodes.get(2).waitingFor()).contains("has quarantined replicas");
+    }
+
+    @Test
+    void a_damaged_node_is_replaced_despite_a_quarantine_in_a_partition_that_it_does_not_have() {
+        start(5, BucketOptions.defaults());
+        world.run(30_000);
+        WorldNode quarantined =
+                TestPreferenceList.replicaNodes(nodes, bucket, "k1").get(0);
+        WorldNode damaged = TestPreferenceList.fallbacks(nodes, bucket, "k1").stream()
+                .filter(node -> node != nodes.get(0))
+                .findFirst()
+                .orElseThrow();
+        world.loses = message -> message.is(ReplicaMessage.PullResponse.class) && message.to() == quarantined;
+        quarantined.storage.entries(Space.RECORDS).forEach((key, value) -> {
+            if (Arrays.equals(ReplicaKeys.keyOfRecord(key.bytes()), WorldNode.bytes("k1"))) {
+                value[value.length / 2] ^= 4;
+            }
+        });
+        quarantined.read(bucket, "k1", 1);
+        world.run(1_000);
+
+        startAsDamaged(damaged);
+        world.run(30_000);
+
+        assertThat(damaged.ready).as(damaged.waitingFor()).isTrue();
+        assertThat(quarantined.replicas()).anyMatch(ReplicaSnapshot::quarantined);
+    }
+
+    private void damageRecords(WorldNode node) {
+        node.storage.entries(Space.RECORDS).values().forEach(value -> value[value.length / 2] ^= 4);
+        for (int i = 0; i < KEYS; i++) {
+            node.read(bucket, "k" + i, 1);
+        }
+        world.run(1_000);
+        assertThat(node.replicas()).anyMatch(ReplicaSnapshot::quarantined);
     }
 
     /** Writes a key to the second and the third node, and leaves only the second running. */

@@ -8,6 +8,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.cluster.ReplicaSurvey;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.message.DataMessage.DataReport;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Message;
@@ -24,6 +25,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -108,6 +110,48 @@ class QuarantineTest {
 
         world.loses = message -> false;
         world.until(survey::arePeersIntact);
+    }
+
+    @Test
+    void a_survey_does_not_take_a_quarantined_member_of_an_older_version_for_intact() {
+        start(BucketOptions.defaults());
+        ReplicaSurvey survey = nodes.get(0).node.dataReports().survey();
+        world.holds = message -> message.is(DataReport.class) && message.from() == nodes.get(2);
+
+        for (int incomplete : new int[] {1, 0}) {
+            survey.arePeersIntact();
+            world.run(1_000);
+            DataReport older = new DataReport(Long.MAX_VALUE, true, incomplete, 0, List.of(), Optional.empty());
+            nodes.get(0)
+                    .receive(
+                            nodes.get(2),
+                            new Envelope(
+                                    nodes.get(0).node.incarnation(),
+                                    world.held.get(0).envelope().epoch(),
+                                    older));
+            world.run(10);
+
+            assertThat(survey.arePeersIntact()).isEqualTo(incomplete == 0);
+        }
+        assertThat(survey.hasOlderMember()).isTrue();
+    }
+
+    @Test
+    void of_two_nodes_that_ask_to_stop_only_one_may() {
+        start(BucketOptions.defaults());
+        List<ReplicaSurvey> surveys = nodes.stream()
+                .limit(2)
+                .map(node -> node.node.dataReports().survey())
+                .toList();
+        List<ReplicaSurvey> allowed = new ArrayList<>();
+        for (int poll = 0; poll < 10; poll++) {
+            surveys.stream().filter(ReplicaSurvey::requestStop).forEach(allowed::add);
+            world.run(1_000);
+        }
+        assertThat(allowed.stream().distinct()).hasSize(1);
+
+        allowed.get(0).withdrawStop();
+        world.until(surveys.get(1 - surveys.indexOf(allowed.get(0)))::requestStop);
     }
 
     @Test

@@ -31,6 +31,7 @@ class LaneStatusTest {
                 1,
                 0,
                 new TreeMap<>(),
+                List.of(),
                 List.of(repair),
                 List.of(),
                 new TreeMap<>(Map.of(PEER, 0L)),

@@ -297,7 +297,7 @@ final class GossipModel {
         }
 
         @Override
-        public Optional<String> incompleteReplicas() {
+        public Optional<String> incompleteReplicas(NodeId replaced) {
             return Optional.empty();
         }
 

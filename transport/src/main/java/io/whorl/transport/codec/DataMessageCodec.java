@@ -1,16 +1,19 @@
 package io.whorl.transport.codec;
 
 import io.whorl.core.message.DataMessage.BucketKeyCount;
+import io.whorl.core.message.DataMessage.DamageReport;
 import io.whorl.core.message.DataMessage.DataReport;
 import io.whorl.core.message.DataMessage.DataReportRequest;
 import io.whorl.core.message.DataMessage.KnownLoss;
 import io.whorl.core.message.DataMessage.KnownLosses;
 import io.whorl.core.message.DataMessage.LossAccepted;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.transport.wire.DataWire;
 import io.whorl.transport.wire.DataWire.DataEnvelope.MessageCase;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Encodes and decodes the members' reports on their data, which {@code data.proto} describes. Used through
@@ -47,9 +50,8 @@ final class DataMessageCodec {
                 .setRequest(m.request())
                 .setLasting(m.persistent())
                 .setUnfinished(m.incompleteReplicas())
-                .setHints(m.hints())
-                .setDamaged(m.damagedReplicas())
-                .setLagging(m.laggingReplicas());
+                .setHints(m.hints());
+        m.damage().ifPresent(damage -> report.setDamage(encode(damage)));
         for (BucketKeyCount bucket : m.buckets()) {
             report.addBuckets(DataWire.KeptKeys.newBuilder()
                     .setBucket(bucket.bucket())
@@ -116,8 +118,28 @@ final class DataMessageCodec {
                 FieldCodec.nonNegative(m.getUnfinished(), "a number of replicas"),
                 number(m.getHints(), "hints"),
                 buckets,
-                FieldCodec.nonNegative(m.getDamaged(), "a number of replicas"),
-                FieldCodec.nonNegative(m.getLagging(), "a number of replicas"));
+                m.hasDamage() ? Optional.of(decode(m.getDamage())) : Optional.empty());
+    }
+
+    private static DataWire.KeptDamage.Builder encode(DamageReport m) {
+        DataWire.KeptDamage.Builder damage = DataWire.KeptDamage.newBuilder().setStopping(m.stopping());
+        m.damaged().forEach(replica -> damage.addDamaged(encode(replica)));
+        m.lagging().forEach(replica -> damage.addLagging(encode(replica)));
+        return damage;
+    }
+
+    private static DataWire.KeptReplica.Builder encode(ReplicaId replica) {
+        return DataWire.KeptReplica.newBuilder().setBucket(replica.bucket()).setPartition(replica.partition());
+    }
+
+    private static DamageReport decode(DataWire.KeptDamage m) {
+        return new DamageReport(replicas(m.getDamagedList()), replicas(m.getLaggingList()), m.getStopping());
+    }
+
+    private static List<ReplicaId> replicas(List<DataWire.KeptReplica> replicas) {
+        return replicas.stream()
+                .map(replica -> new ReplicaId(replica.getBucket(), replica.getPartition()))
+                .toList();
     }
 
     private static long number(long value, String what) {

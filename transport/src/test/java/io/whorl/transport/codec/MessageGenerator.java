@@ -319,7 +319,7 @@ public final class MessageGenerator {
             () -> new ClientMessage.Call(number(), positive(), bytes(), number(), number()),
             () -> new ClientMessage.CallResponse(number(), bytes()),
             () -> new DataReportRequest(number()),
-            () -> new DataReport(number(), flag(), upTo(50), upTo(50), keyCounts(), upTo(50), upTo(50)),
+            () -> new DataReport(number(), flag(), upTo(50), upTo(50), keyCounts(), damage()),
             () -> new DataMessage.LossAccepted(number(), upTo(50) - 1),
             () -> new DataMessage.KnownLosses(List.of(new DataMessage.KnownLoss(
                     positive(),
@@ -330,6 +330,12 @@ public final class MessageGenerator {
 
     public MessageGenerator(long seed) {
         random = new SplittableRandom(seed);
+    }
+
+    private Optional<DataMessage.DamageReport> damage() {
+        return flag()
+                ? Optional.empty()
+                : Optional.of(new DataMessage.DamageReport(List.of(replica()), List.of(replica(), replica()), flag()));
     }
 
     private List<DataMessage.BucketKeyCount> keyCounts() {

@@ -7,11 +7,8 @@ import java.nio.file.Path;
 
 /** The files in a damaged database that record how far its {@link SelfReplacement} has come. */
 enum ReplacementMarker {
-    /** The node has tried to pass its writes on. The database may be replaced, but may have the last copy of some. */
+    /** The node has tried to pass its writes on, so the next start replaces the database. */
     HANDING_OVER("HANDING-OVER"),
-
-    /** The peers had all writes when the node stopped. The database may be replaced and deleted. */
-    HANDED_OVER("HANDED-OVER"),
 
     /**
      * Makes the next start use the database if it still opens. The cluster may need this member, for example to replace

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * data ({@link LastCopyCheck}). A node that ends before it is admitted puts the database back.
  *
  * <p>The members cannot know of writes that only this node has. A database that still opens is therefore used until
- * the peers have its writes. If the node fails before that, the database is replaced but never deleted.
+ * the peers have its writes. One without a {@link ReplicatedMarker} is replaced, but never deleted.
  */
 public final class SelfReplacement {
     private static final Logger LOG = LoggerFactory.getLogger(SelfReplacement.class);
@@ -44,6 +44,7 @@ public final class SelfReplacement {
     private final Path directory;
     private final Path database;
     private final SetAsideDatabases setAside;
+    private final ReplicatedMarker replicated;
 
     /** Present if this incarnation has started in the place of a damaged member. */
     private Optional<RejoinNote> rejoining = Optional.empty();
@@ -58,6 +59,7 @@ public final class SelfReplacement {
         this.directory = directory;
         this.database = data.database();
         this.setAside = new SetAsideDatabases(data);
+        this.replicated = new ReplicatedMarker(database);
     }
 
     /**
@@ -96,10 +98,11 @@ public final class SelfReplacement {
         wasNotAdmitted = ReplacementMarker.NOT_ADMITTED.delete(database);
         Optional<StorageException> damage = damage();
         Optional<RejoinNote> note = damage.flatMap(any -> ownNote(address));
-        boolean hasTriedHandOver =
-                ReplacementMarker.HANDING_OVER.isIn(database) || ReplacementMarker.HANDED_OVER.isIn(database);
+        boolean hasTriedHandOver = ReplacementMarker.HANDING_OVER.isIn(database);
         if (note.isEmpty() || wasNotAdmitted || !hasTriedHandOver) {
-            ReplacementMarker.HANDED_OVER.delete(database);
+            if (hasNoCluster(engine)) {
+                replicated.writeUnlessRevoked();
+            }
             if (damage.isPresent()) {
                 // Written in advance, because the damage may end this incarnation at any point.
                 ReplacementMarker.HANDING_OVER.write(database);
@@ -131,14 +134,11 @@ public final class SelfReplacement {
                 "The damaged database is set aside as {}, and this node asks to be rebuilt from the other members. The damage: {}",
                 setAside.latest().orElseThrow(),
                 damage.getMessage());
-        setAside.latest()
-                .filter(ReplacementMarker.HANDING_OVER::isIn)
-                .ifPresent(kept -> LOG.warn(
-                        "{} may have writes that no other member has, so it is kept. Delete it when you do not need it",
-                        kept.getParent()));
         rejoining = Optional.of(note);
         try {
-            return openEngine();
+            StorageEngine empty = openEngine();
+            replicated.writeUnlessRevoked();
+            return empty;
         } catch (Throwable e) {
             try {
                 putBack();
@@ -162,7 +162,8 @@ public final class SelfReplacement {
                                 Stream.concat(options.get(NodeOptions.CONTACT_POINTS).stream(), note.peers().stream())
                                         .distinct()
                                         .toList()))
-                .orElse(options);
+                .orElse(options)
+                .with(NodeOptions.ON_SOLE_COPY, replicated::revoke);
     }
 
     /** Returns the reason to stop the node, if its database has a file that cannot be repaired. */
@@ -176,18 +177,14 @@ public final class SelfReplacement {
                                         + " cannot be repaired. Check the disk. When the node starts again with the same directory and address, it is rebuilt from the other members"));
     }
 
-    /**
-     * Lets the next start replace the database.
-     *
-     * @param isComplete whether the peers have all of its writes
-     */
-    public void endHandOver(boolean isComplete) {
-        if (isComplete) {
-            ReplacementMarker.HANDED_OVER.write(database);
-            ReplacementMarker.HANDING_OVER.delete(database);
-        } else {
-            ReplacementMarker.HANDING_OVER.write(database);
-        }
+    /** Returns the marker of the database that is in use. */
+    public ReplicatedMarker replicated() {
+        return replicated;
+    }
+
+    /** Lets the next start replace the database. */
+    public void endHandOver() {
+        ReplacementMarker.HANDING_OVER.write(database);
     }
 
     /** Makes the next start continue to pass the writes on, because the database still works. */
@@ -229,6 +226,21 @@ public final class SelfReplacement {
         }
     }
 
+    /** Leaves all damaged databases to the operator. */
+    public void keepDamaged() {
+        setAside.databases().forEach(damaged -> new ReplicatedMarker(damaged).revoke());
+        warnOfKeptDatabases();
+    }
+
+    /** Logs each damaged database that the node will not delete. */
+    public void warnOfKeptDatabases() {
+        setAside.databases().stream()
+                .filter(damaged -> !new ReplicatedMarker(damaged).exists())
+                .forEach(kept -> LOG.warn(
+                        "{} may have writes that no other member has, so it is kept. Delete it when you do not need it",
+                        kept.getParent()));
+    }
+
     /** Returns true if {@link #discardDamaged} would give up a database. */
     public boolean hasDiscardable(ClusterId cluster) {
         return !discardable(cluster).isEmpty();
@@ -236,7 +248,7 @@ public final class SelfReplacement {
 
     private List<Path> discardable(ClusterId cluster) {
         return setAside.databases().stream()
-                .filter(damaged -> !ReplacementMarker.HANDING_OVER.isIn(damaged))
+                .filter(damaged -> new ReplicatedMarker(damaged).exists())
                 .filter(damaged ->
                         RejoinNote.read(damaged).map(RejoinNote::cluster).equals(Optional.of(cluster)))
                 .toList();

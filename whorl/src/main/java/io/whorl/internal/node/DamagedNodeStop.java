@@ -1,8 +1,12 @@
 package io.whorl.internal.node;
 
 import io.whorl.core.node.Node;
+import io.whorl.core.shard.LaneStatus;
 import io.whorl.core.spi.Lane;
+import io.whorl.internal.host.ReplicatedMarker;
 import io.whorl.internal.host.SelfReplacement;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -49,8 +53,10 @@ final class DamagedNodeStop {
 
     private void findUnsharedWrites(Consumer<Boolean> consumer) {
         node.monitor()
-                .findUnsharedWrites(
-                        new LaneResults<>(node.monitor(), lane, found -> consumer.accept(found.contains(true))));
+                .findUnsharedWrites(new LaneResults<>(
+                        node.monitor(),
+                        lane,
+                        found -> consumer.accept(!found.stream().allMatch(Map::isEmpty))));
     }
 
     private void recordOutcome(boolean hasUnsharedWrites) {
@@ -58,11 +64,20 @@ final class DamagedNodeStop {
             if (hasUnsharedWrites) {
                 replacement.suspendHandOver();
             } else {
-                replacement.endHandOver(!ReplacementMonitor.hasHints(node.monitor())
-                        && lanes.stream()
-                                .allMatch(status -> status.quarantined().isEmpty()));
+                updateMarker(lanes);
+                replacement.endHandOver();
             }
             onClosed.run();
         }));
+    }
+
+    private void updateMarker(List<LaneStatus> lanes) {
+        ReplicatedMarker marker = replacement.replicated();
+        if (ReplacementMonitor.hasHints(node.monitor())) {
+            marker.revoke();
+        } else if (lanes.stream().allMatch(status -> status.quarantined().isEmpty())) {
+            marker.clearRevocation();
+            marker.writeUnlessRevoked();
+        }
     }
 }

@@ -36,6 +36,7 @@ final class ReplacementMonitor {
     private final SelfReplacement replacement;
     private final NodeMonitor node;
     private final ReplicaSurvey survey;
+    private final SoleCopyCheck soleCopies;
     private final Lane lane;
     private final Consumer<StorageException> stop;
     private boolean hasDamagedFiles = true;
@@ -47,6 +48,7 @@ final class ReplacementMonitor {
         this.replacement = replacement;
         this.node = node.monitor();
         this.survey = node.dataReports().survey();
+        this.soleCopies = new SoleCopyCheck(replacement.replicated(), this.node, lane);
         this.lane = lane;
         this.stop = stop;
     }
@@ -54,6 +56,7 @@ final class ReplacementMonitor {
     /** Called once the node is a member. */
     void start() {
         started = true;
+        replacement.warnOfKeptDatabases();
         noteState();
         lane.schedule(POLL_NANOS, this::poll);
     }
@@ -72,28 +75,35 @@ final class ReplacementMonitor {
 
     private void poll() {
         ClusterState state = node.state().orElseThrow();
-        Optional<StorageException> damage =
-                replacement.note(state, node.id()) ? replacement.damage() : Optional.empty();
-        if (damage.isPresent()
-                && LastCopyCheck.objectionToSelfReplacement(state, node.id(), node::isReachable)
-                        .isEmpty()) {
+        boolean hasNote = replacement.note(state, node.id());
+        if (hasNote) {
+            soleCopies.runIfDue();
+        }
+        Optional<StorageException> damage = hasNote ? replacement.damage() : Optional.empty();
+        if (damage.isPresent() && isReplaceable()) {
             node.collectStatus(new LaneResults<>(node, lane, lanes -> stopIfHandedOver(lanes, damage.get())));
         } else {
             handOverPolls = 0;
+            survey.withdrawStop();
             lane.schedule(hasDamagedFiles && deleteDamagedFile(state) ? DELETE_PAUSE_NANOS : POLL_NANOS, this::poll);
         }
     }
 
-    /** A quarantined peer needs this node's replica for its rebuild, however long that takes. */
+    private boolean isReplaceable() {
+        return LastCopyCheck.objectionToSelfReplacement(node.state().orElseThrow(), node.id(), node::isReachable)
+                .isEmpty();
+    }
+
+    /** A quarantined peer may need this node's replica for its rebuild, however long that takes. */
     private void stopIfHandedOver(List<LaneStatus> lanes, StorageException damage) {
         boolean isAhead = hasHints(node) || lanes.stream().anyMatch(ReplacementMonitor::hasWritesToPassOn);
-        boolean arePeersIntact = survey.arePeersIntact();
-        if (!arePeersIntact && ++pollsForPeers == POLLS_BEFORE_WARNING) {
+        boolean mayStop = survey.requestStop() && isReplaceable();
+        if (!mayStop && ++pollsForPeers == POLLS_BEFORE_WARNING) {
             LOG.warn(
-                    "The database of node {} cannot be repaired, but is not replaced while another member has damaged replicas too. Check the status of the members",
+                    "The database of node {} cannot be repaired, but is not replaced while another damaged member needs its replicas or goes first. Check the status of the members",
                     node.id());
         }
-        if (!arePeersIntact || (isAhead && ++handOverPolls < MAX_HAND_OVER_POLLS)) {
+        if (!mayStop || (isAhead && ++handOverPolls < MAX_HAND_OVER_POLLS)) {
             lane.schedule(POLL_NANOS, this::poll);
         } else {
             stop.accept(damage);
@@ -114,7 +124,11 @@ final class ReplacementMonitor {
         try {
             hasDamagedFiles = replacement.hasDamagedFiles();
             if (replacement.hasDiscardable(state.id()) && mayDiscard(state)) {
-                replacement.discardDamaged(state.id());
+                if (survey.hasOlderMember()) {
+                    replacement.keepDamaged(); // That member may have admitted this node without a survey.
+                } else {
+                    replacement.discardDamaged(state.id());
+                }
             }
             return replacement.deleteDiscardedFile();
         } catch (IOException e) {

@@ -671,8 +671,14 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         if (reportWait != null) {
             reportWait.cancel();
         }
-        if (tally.reliesOnFallbacks()) {
+        boolean reliesOnFallbacks = tally.reliesOnFallbacks();
+        if (reliesOnFallbacks) {
             shard.meters().add(Counter.WRITES_WITH_FALLBACKS);
+        }
+        // A bounded bucket may lose any value.
+        if ((reliesOnFallbacks || tally.required() == 1)
+                && params.bucket().options().maxBytes().isEmpty()) {
+            shard.onSoleCopy();
         }
         quorumSequence = shard.lagThrottle().onQuorum();
         acceptsLateReports = localWrite.supersedesUpdates() && CoordinatorReports.mayComeLate(plan, tally);

@@ -15,7 +15,9 @@ import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.store.records.StoredRecords;
+import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
+import java.util.Optional;
 
 /** Tracks a replica's health in memory and on disk, and drives the salvage of an unreadable replica. */
 public final class HealthTracker {
@@ -30,6 +32,7 @@ public final class HealthTracker {
     private HealthMark mark;
     private boolean markStored;
     private ReplicaSalvager salvage;
+    private Optional<DotSet> formerSeen = Optional.empty();
     private long removed;
     private int failedSalvages;
 
@@ -48,7 +51,18 @@ public final class HealthTracker {
         if (stored != null) {
             mark = StoredValueCodec.openHealth(stored);
             markStored = true;
+            loadFormerSeen();
         }
+    }
+
+    private void loadFormerSeen() {
+        formerSeen = health() == ReplicaHealth.SALVAGED ? FormerSeenSet.read(id, storage) : Optional.empty();
+    }
+
+    /** Returns true if the replica is salvaged, and its seen-set has all dots again that it had before. */
+    public boolean isRefilled(DotSet seen) {
+        return health() == ReplicaHealth.SALVAGED
+                && formerSeen.filter(seen::containsAll).isPresent();
     }
 
     public ReplicaHealth health() {
@@ -112,6 +126,7 @@ public final class HealthTracker {
             throw corruption.isRepairable() ? quarantine(corruption) : corruption;
         });
         mark = salvage.mark();
+        loadFormerSeen();
         return more;
     }
 

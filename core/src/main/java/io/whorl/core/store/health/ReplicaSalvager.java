@@ -103,6 +103,7 @@ final class ReplicaSalvager {
             return true;
         });
         if (last == null) {
+            FormerSeenSet.add(id, storage, oldSeen, records.retiredActors(), batch);
             checkpoints.remove(batch);
             RangeContexts.removeStored(id, batch);
             RetirementMark.remove(id, batch);

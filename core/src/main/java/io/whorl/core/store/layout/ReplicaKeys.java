@@ -41,6 +41,7 @@ import java.util.TreeSet;
  *                 varint newest freeze that the replica has reported for
  * c, 2, 0         the dots of recently retired actors, see {@code RetirementHistory}
  * c, 3, 0         the ages of the dots that are kept for followers, see {@code LogRetention}
+ * c, 4, 0         the seen-set of a quarantined replica before its salvage, see {@code FormerSeenSet}
  * n               i64, the origin of the replica's counter subtotals; removed if a subtotal may have been lost
  * i, index, entry empty: an entry of the index with this number (i64); see {@code TermCodec}
  * b, index        the build mark of that index: the last key whose entries are stored; empty: all keys
@@ -202,6 +203,10 @@ public final class ReplicaKeys {
         return besideRetirement(replica, 3);
     }
 
+    public static byte[] formerSeen(ReplicaId replica) {
+        return besideRetirement(replica, 4);
+    }
+
     /** Every release erases such a key with the replica. It is longer than the key of the mark, so none mistakes it for that. */
     private static byte[] besideRetirement(ReplicaId replica, int number) {
         byte[] bytes = tagged(RETIREMENT, replica, 2);
@@ -211,6 +216,11 @@ public final class ReplicaKeys {
 
     public static byte[] health(ReplicaId replica) {
         return tagged(HEALTH, replica, 0);
+    }
+
+    /** Returns false for the meta keys of the whole node, which are short or have no zero byte. */
+    public static boolean isOfReplica(byte[] metaKey) {
+        return metaKey.length > REPLICA_BYTES && metaKey[1] == 0;
     }
 
     public static boolean isHealth(byte[] stored) {
