@@ -103,14 +103,19 @@ final class RocksHandles implements AutoCloseable {
 
     /** Replaces all native objects, which no thread may be using. After a failure the database is closed, until a retry. */
     void reopen(boolean compacts) throws RocksDBException {
-        if (isOpen()) {
-            sequenceAtClose = db.getLatestSequenceNumber();
-            close();
-        }
+        closeUntilReopened();
         openOrClose(false, compacts);
         if (db.getLatestSequenceNumber() < sequenceAtClose) {
             close();
             throw new RocksDBException("the write-ahead log has lost batches");
+        }
+    }
+
+    /** The first half of {@link #reopen}. */
+    void closeUntilReopened() {
+        if (isOpen()) {
+            sequenceAtClose = db.getLatestSequenceNumber();
+            close();
         }
     }
 

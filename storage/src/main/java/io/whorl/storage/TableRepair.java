@@ -106,6 +106,7 @@ final class TableRepair implements AutoCloseable {
             rocks.db().write(synced, batch);
         }
         new RepairedTables(file.getParent()).add(file);
+        rocks.closeUntilReopened(); // Windows does not replace an open file.
         Files.move(copy, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         SyncedFiles.syncDirectory(file.getParent());
         LOG.warn("Removed the damaged blocks of {}", file);

@@ -52,6 +52,22 @@ public final class RequestFailures {
                         + (params.allowsSingleReplica() ? "" : " or a sloppy one"));
     }
 
+    /** Replaces the advice of a failure for too few replicas, if this node's own replica is quarantined. */
+    public static Failure namingQuarantine(ShardContext shard, RequestParameters params, Failure unavailable) {
+        if (!(unavailable instanceof GeneralFailure general) || !shard.isQuarantined(params.replicaId())) {
+            return unavailable;
+        }
+        return new GeneralFailure(
+                general.kind(),
+                general.outcome(),
+                general.responded(),
+                general.required(),
+                "node " + shard.self() + " has quarantined its damaged replica of partition "
+                        + params.replicaId().partition()
+                        + ", and too few other replicas can be reached for a quorum of " + general.required()
+                        + "; nothing was done. The replica is rebuilt when the other replica nodes are online. If there are none, use acceptLoss on that node, and restore the missing keys from a backup");
+    }
+
     /** Too few replicas in the caller's zone can be reached for a local request. */
     public static Failure noLocalMajority(int required, int reachable, String subject) {
         return noLocalMajority(required, reachable, subject, "the key's replicas");

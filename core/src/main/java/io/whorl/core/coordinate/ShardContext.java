@@ -298,6 +298,12 @@ public final class ShardContext implements ReplicaContext {
         return storage.replicas.serving(id);
     }
 
+    /** Returns true if this node's replica has found unreadable data, and is not rebuilt yet. */
+    public boolean isQuarantined(ReplicaId id) {
+        Replica replica = isIdle(id) ? null : storage.replicas.get(id);
+        return replica != null && replica.health().isQuarantined();
+    }
+
     /** Returns true if this node's replica is empty, and therefore not open. */
     public boolean isIdle(ReplicaId id) {
         return storage.replicas.isIdle(id);

@@ -130,17 +130,27 @@ final class JoinHandler {
         if (objection.isEmpty()) {
             return request.damaged() && defersDamaged(from, member);
         }
-        String reason = missingData(request.member(), member) + ", which "
-                + objection.get().reason()
-                + ". " + ADVICE_TO_MOUNT
-                + " Only if that directory is permanently lost, set the option replaces to " + member
-                + ", which gives up the member's data";
+        String reason = request.damaged()
+                ? objectionToDamaged(member, objection.get())
+                : missingData(request.member(), member) + ", which "
+                        + objection.get().reason()
+                        + ". " + ADVICE_TO_MOUNT
+                        + " Only if that directory is permanently lost, set the option replaces to " + member
+                        + ", which gives up the member's data";
         if (objection.get().isPermanent()) {
             reject(from, reason);
         } else {
             context.send(from, new ClusterMessage.JoinDeferred(reason));
         }
         return true;
+    }
+
+    private static String objectionToDamaged(NodeId member, LastCopyCheck.Objection objection) {
+        return "member " + member + " " + objection.reason() + ". "
+                + (objection.isPermanent()
+                        ? "Copy the data directory, and set the option replaces to " + member
+                                + ", which gives up that data"
+                        : "Start the members that are down, let any rebuild end, and start this node again");
     }
 
     /** A damaged database is deleted after the rebuild, so the other replicas must not only exist, but have their data. */
@@ -167,6 +177,7 @@ final class JoinHandler {
         Optional<NodeId> member = memberAt(state, request.member().address());
         if (failure.kind() != FailureType.QUORUM_UNAVAILABLE
                 || !request.persistent()
+                || request.damaged()
                 || member.isEmpty()
                 || member.equals(request.replaces())) {
             return failure.detail();

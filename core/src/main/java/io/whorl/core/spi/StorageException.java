@@ -5,7 +5,7 @@ public final class StorageException extends RuntimeException {
     /** The advice for a node that cannot use its data directory. The node cannot know what the other members have. */
     public static final String REPLACE_NODE = "Keep the directory, because it may have the only copy of some data. If"
             + " the node does not replace itself when it starts, and other members have the data,"
-            + " replace this node with a new one in another directory (replaces)";
+            + " replace this node with a new one in another directory (replaces). If no member has the data, start with another directory, and restore a backup";
 
     private static final long serialVersionUID = 1L;
 

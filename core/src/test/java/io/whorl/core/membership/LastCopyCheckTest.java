@@ -345,6 +345,18 @@ class LastCopyCheckTest {
         assertThat(quarantined.replicas()).anyMatch(ReplicaSnapshot::quarantined);
     }
 
+    @Test
+    void a_damaged_node_advises_to_start_the_member_that_is_down() {
+        start(3, BucketOptions.defaults());
+        nodes.get(0).kill();
+        startAsDamaged(nodes.get(2));
+        world.run(30_000);
+
+        assertThat(nodes.get(2).waitingFor())
+                .contains("Start the members that are down")
+                .doesNotContain("mounted");
+    }
+
     private void damageRecords(WorldNode node) {
         node.storage.entries(Space.RECORDS).values().forEach(value -> value[value.length / 2] ^= 4);
         for (int i = 0; i < KEYS; i++) {

@@ -8,6 +8,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.cluster.ReplicaSurvey;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.message.DataMessage.DamageReport;
 import io.whorl.core.message.DataMessage.DataReport;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure.FailureType;
@@ -15,6 +16,7 @@ import io.whorl.core.message.Message;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.shard.ReplicaSnapshot;
 import io.whorl.core.spi.Space;
 import io.whorl.core.testing.RecordingCallback;
@@ -30,6 +32,8 @@ import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a replica with unreadable data serves no request and is rebuilt, without losing or resurrecting values.
@@ -119,21 +123,39 @@ class QuarantineTest {
         world.holds = message -> message.is(DataReport.class) && message.from() == nodes.get(2);
 
         for (int incomplete : new int[] {1, 0}) {
-            survey.arePeersIntact();
-            world.run(1_000);
-            DataReport older = new DataReport(Long.MAX_VALUE, true, incomplete, 0, List.of(), Optional.empty());
-            nodes.get(0)
-                    .receive(
-                            nodes.get(2),
-                            new Envelope(
-                                    nodes.get(0).node.incarnation(),
-                                    world.held.get(0).envelope().epoch(),
-                                    older));
-            world.run(10);
+            respondForThirdNode(survey, incomplete, Optional.empty());
 
             assertThat(survey.arePeersIntact()).isEqualTo(incomplete == 0);
         }
         assertThat(survey.hasOlderMember()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void unreadable_registers_need_a_peer_unless_a_majority_is_intact_without_it(int size) {
+        nodes = world.cluster(size);
+        bucket = nodes.get(0)
+                .bucket(
+                        "b",
+                        BucketOptions.builder().linearizable().replicas(size).build());
+        settle();
+        ReplicaSurvey survey = nodes.get(0).node.dataReports().survey();
+        world.holds = message -> message.is(DataReport.class) && message.from() == nodes.get(2);
+        DamageReport damage = new DamageReport(List.of(new ReplicaId(bucket.number(), 0)), List.of(), false);
+
+        respondForThirdNode(survey, 0, Optional.of(damage));
+
+        assertThat(survey.arePeersIntact()).isEqualTo(size == 5);
+    }
+
+    private void respondForThirdNode(ReplicaSurvey survey, int incomplete, Optional<DamageReport> damage) {
+        survey.arePeersIntact();
+        world.run(1_000);
+        WorldNode first = nodes.get(0);
+        long epoch = world.held.get(0).envelope().epoch();
+        DataReport report = new DataReport(Long.MAX_VALUE, true, incomplete, 0, List.of(), damage);
+        first.receive(nodes.get(2), new Envelope(first.node.incarnation(), epoch, report));
+        world.run(10);
     }
 
     @Test
@@ -152,6 +174,21 @@ class QuarantineTest {
 
         allowed.get(0).withdrawStop();
         world.until(surveys.get(1 - surveys.indexOf(allowed.get(0)))::requestStop);
+    }
+
+    @Test
+    void a_single_node_names_its_quarantine_when_a_request_fails() {
+        WorldNode single = world.cluster(1).get(0);
+        bucket = single.bucket("b", BucketOptions.defaults());
+        single.put(bucket, "k1", "v");
+        corruptKey(single, "k1");
+        readAll(single);
+
+        RecordingCallback<ReadResult> read = single.read(bucket, "k1", 1);
+        world.until(read::isDone);
+
+        assertThat(List.of(read.failure, single.put(bucket, "k1", "w").failure, single.delete(bucket, "k1").failure))
+                .allSatisfy(failure -> assertThat(failure.detail()).contains("quarantined", "acceptLoss"));
     }
 
     @Test

@@ -141,7 +141,7 @@ public final class StorageErrorTranslator {
             return new StorageException(
                     StorageErrorType.CORRUPTION,
                     "the database in " + directory
-                            + " is missing, although it existed before. Check that the whole volume is mounted. "
+                            + ", or its file CURRENT, is missing, although it existed before. Check that the whole volume is mounted. "
                             + StorageException.REPLACE_NODE,
                     cause);
         }

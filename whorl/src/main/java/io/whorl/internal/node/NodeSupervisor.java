@@ -66,6 +66,7 @@ final class NodeSupervisor {
     private final CompletableFuture<Whorl> ready = new CompletableFuture<>();
     private final Lane lane;
     private final long openedAt;
+    private final boolean isRejoining;
     private final Optional<ReplacementMonitor> replacement;
 
     /** @param admitted completed when the node has become a member */
@@ -91,6 +92,7 @@ final class NodeSupervisor {
         this.admitted = admitted;
         this.lane = resources.lanes().cluster();
         this.openedAt = lane.nanoTime();
+        this.isRejoining = resources.configure(config).find(NodeOptions.REJOINS).isPresent();
         this.replacement = resources
                 .replacement()
                 .map(own -> new ReplacementMonitor(own, node, lane, damage -> onDamaged(own, damage)));
@@ -143,14 +145,14 @@ final class NodeSupervisor {
     private String describeStartTimeout() {
         List<Address> contactPoints = config.get(NodeOptions.CONTACT_POINTS);
         int bootstrapNodes = NodeOptions.foundingNodes(config);
-        if (contactPoints.isEmpty() && bootstrapNodes <= 1) {
+        if (!isRejoining && contactPoints.isEmpty() && bootstrapNodes <= 1) {
             return "bootstrapping a cluster of its own took longer than "
                     + DurationText.of(config.get(HostOptions.START_TIMEOUT));
         }
         String summary = "no cluster named '" + config.get(NodeOptions.CLUSTER_NAME) + "' admitted it within "
                 + DurationText.of(config.get(HostOptions.START_TIMEOUT)) + ": "
                 + node.monitor().waitingFor();
-        if (node.monitor().isRejected()) {
+        if (isRejoining || node.monitor().isRejected()) {
             return summary;
         }
         Object first = contactPoints.isEmpty() ? "itself" : contactPoints.get(0);

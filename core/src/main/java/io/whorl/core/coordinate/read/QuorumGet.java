@@ -294,7 +294,8 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
     }
 
     private Failure unavailable() {
-        return RequestFailures.unavailable(params, tally.required(), candidates.size(), "the read");
+        return RequestFailures.namingQuarantine(
+                shard, params, RequestFailures.unavailable(params, tally.required(), candidates.size(), "the read"));
     }
 
     @Override

@@ -269,7 +269,10 @@ public final class QuorumScan implements InFlightRequest {
     private void run() {
         plan();
         if (candidates.size() < required) {
-            callback.onFailure(RequestFailures.partitionUnavailable(params, required, candidates.size(), "the scan"));
+            callback.onFailure(RequestFailures.namingQuarantine(
+                    shard,
+                    params,
+                    RequestFailures.partitionUnavailable(params, required, candidates.size(), "the scan")));
             return;
         }
         if (params.isExpired(shard)) {
@@ -438,7 +441,10 @@ public final class QuorumScan implements InFlightRequest {
         number = completion.reregister(this);
         plan();
         if (candidates.size() < required) {
-            fail(RequestFailures.partitionUnavailable(params, required, candidates.size(), "the scan"));
+            fail(RequestFailures.namingQuarantine(
+                    shard,
+                    params,
+                    RequestFailures.partitionUnavailable(params, required, candidates.size(), "the scan")));
         } else {
             askInitialNodes();
         }

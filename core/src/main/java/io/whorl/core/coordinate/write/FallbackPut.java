@@ -53,7 +53,8 @@ final class FallbackPut implements LocalWrite {
     /** Coordinates a write on this node's hints. */
     static void begin(ShardContext shard, RequestParameters params, Mutation write, Callback<WriteResult> callback) {
         if (needsReplicas(shard.bugs(), write)) {
-            callback.onFailure(RequestFailures.tooFewReplicas(params.replicaQuorum(shard), 0));
+            callback.onFailure(RequestFailures.namingQuarantine(
+                    shard, params, RequestFailures.tooFewReplicas(params.replicaQuorum(shard), 0)));
             return;
         }
         if (write.untrusted()) {
@@ -84,7 +85,8 @@ final class FallbackPut implements LocalWrite {
     private Optional<Failure> checkAvailability() {
         WritePlan plan = replication.plan();
         if (hintTargets(plan).isEmpty()) {
-            return Optional.of(RequestFailures.unavailable(params, params.writeQuorum(shard), 0, SUBJECT));
+            return Optional.of(RequestFailures.namingQuarantine(
+                    shard, params, RequestFailures.unavailable(params, params.writeQuorum(shard), 0, SUBJECT)));
         }
         return plan.checkAvailability(plan.newTally().ask(shard.self(), countedTargets(plan)));
     }

@@ -387,7 +387,8 @@ public final class WriteForwarder
         } else if (lastFailure != null) {
             fail(lastFailure);
         } else if (rejections == 0) {
-            fail(RequestFailures.unavailable(params, required, 0, "the write"));
+            fail(RequestFailures.namingQuarantine(
+                    shard, params, RequestFailures.unavailable(params, required, 0, "the write")));
         } else {
             fail(RequestFailures.rejected(required, "the write", rejections, lastRejection));
         }
@@ -520,7 +521,8 @@ public final class WriteForwarder
             shard.peers().onTimeout(coordinator);
             fail(RequestFailures.timedOut(0, required, "the forwarded write"));
         } else if (awaitsCheck) {
-            fail(RequestFailures.unavailable(params, required, 0, "the write"));
+            fail(RequestFailures.namingQuarantine(
+                    shard, params, RequestFailures.unavailable(params, required, 0, "the write")));
         } else {
             fail(RequestFailures.rejected(required, "the write", rejections, lastRejection));
         }
