@@ -6,6 +6,7 @@ import io.whorl.benchmarks.many.PairedComparison;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -36,6 +37,7 @@ public final class CallsBenchmark {
             new TransferComparison("transfer", 16, false, 1_000),
             new TransferComparison("transferOneCaller", 1, false, 300),
             new TransferComparison("transferOnePair", 16, true, 200),
+            new TransferOverloadComparison("transferOverload", Duration.ofSeconds(12)),
             new WithoutValuesComparison("withoutValues", 2_000),
             new WithoutValuesComparison("withoutValuesFewKeys", 300));
 

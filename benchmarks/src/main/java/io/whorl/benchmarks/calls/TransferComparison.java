@@ -3,6 +3,7 @@ package io.whorl.benchmarks.calls;
 import io.whorl.Whorl;
 import io.whorl.api.Codec;
 import io.whorl.api.Registers;
+import io.whorl.api.Transaction;
 import io.whorl.benchmarks.many.ManyKeysBenchmark;
 import io.whorl.benchmarks.many.PairedComparison;
 import java.time.Duration;
@@ -95,10 +96,13 @@ record TransferComparison(String name, int callers, boolean contended, int calls
     }
 
     private static void transfer(Whorl node, Registers<Long, Long> accounts, long from) {
-        node.transact(TIMEOUT, tx -> {
-            tx.put(accounts, from, tx.get(accounts, from).orElse(0L) - 1);
-            tx.put(accounts, from + 1, tx.get(accounts, from + 1).orElse(0L) + 1);
-            return null;
-        });
+        node.transact(TIMEOUT, tx -> move(tx, accounts, from));
+    }
+
+    /** Moves one unit from an account to the next one. */
+    static Void move(Transaction tx, Registers<Long, Long> accounts, long from) {
+        tx.put(accounts, from, tx.get(accounts, from).orElse(0L) - 1);
+        tx.put(accounts, from + 1, tx.get(accounts, from + 1).orElse(0L) + 1);
+        return null;
     }
 }

@@ -30,7 +30,8 @@ class EngineRegistryTest {
     private final SplittableRandom random = new SplittableRandom(5);
 
     @ParameterizedTest
-    @ValueSource(strings = {"map", "whorl", "whorl-fsync", "whorl-tls", "whorl-register"})
+    @ValueSource(
+            strings = {"map", "whorl", "whorl-fsync", "whorl-tls", "whorl-register", "whorl-transfer", "whorl-find"})
     void a_get_returns_the_last_written_value(String name) throws Exception {
         try (Engine engine = EngineRegistry.named(name).open(directory, ClusterShape.DEFAULT)) {
             assertThat(engine.get(0, key(KEYS))).isNull();
