@@ -45,12 +45,20 @@ final class ModelProcess implements TransactionContext {
         FIND_WHEN_IDLE,
         SWAP,
         /** A swap that may time out, and then takes effect at any later time, or never. */
-        FALLIBLE_SWAP
+        FALLIBLE_SWAP,
+        /** A fallible swap that the writer may also reject, because an older transaction has reserved the register. */
+        CONTESTED_PREPARE
     }
 
     /** @param value null for none. Each character is one byte */
     record ModelCell(long version, String value, boolean intent) {
         static final ModelCell EMPTY = new ModelCell(0, null, false);
+
+        /** The reply to a prepare that has met a reservation. It tells nothing about the register. */
+        static final ModelCell RESERVED = new ModelCell(0, "reserved", false);
+
+        /** The same reply to a prepare that was sent twice, and whose first attempt may still take effect. */
+        static final ModelCell RESERVED_WHEN_RESENT = new ModelCell(0, "reserved when resent", false);
     }
 
     /** @param content the new content of a swap, without its version */
@@ -72,6 +80,9 @@ final class ModelProcess implements TransactionContext {
 
     /** True while this process coordinates a commit, during which it may die and its swaps may time out. */
     boolean fallible;
+
+    /** True if the prepares of this process may meet reservations. */
+    boolean isContested;
 
     /** False if this process cannot reach the gate. */
     boolean reachesGate = true;
@@ -124,6 +135,10 @@ final class ModelProcess implements TransactionContext {
         Consumer<StepReply> receiver = waiting.remove(reply.step());
         if (cell == null) {
             receiver.accept(new StepReply(null, Failure.of(FailureType.TIMED_OUT, Outcome.UNKNOWN, "timed out")));
+        } else if (cell.equals(ModelCell.RESERVED)) {
+            receiver.accept(new StepReply(new RegisterResult(false, 0, null), null));
+        } else if (cell.equals(ModelCell.RESERVED_WHEN_RESENT)) {
+            receiver.accept(new StepReply(null, Failure.of(FailureType.REPLICAS_FAILED, Outcome.UNKNOWN, "resent")));
         } else {
             byte[] value = cell.value() == null ? null : cell.value().getBytes(StandardCharsets.ISO_8859_1);
             receiver.accept(new StepReply(
@@ -158,7 +173,11 @@ final class ModelProcess implements TransactionContext {
             Consumer<StepReply> reply) {
         String value = content.value() == null ? null : new String(content.value(), StandardCharsets.ISO_8859_1);
         ModelCell cell = new ModelCell(0, value, content.attributes().intent());
-        send(new ModelStep(fallible ? StepType.FALLIBLE_SWAP : StepType.SWAP, register, expected, cell), reply);
+        StepType type = fallible ? StepType.FALLIBLE_SWAP : StepType.SWAP;
+        send(
+                new ModelStep(
+                        isContested && cell.intent() ? StepType.CONTESTED_PREPARE : type, register, expected, cell),
+                reply);
     }
 
     @Override

@@ -45,7 +45,11 @@ final class ModelPrograms {
         /** Prepares in parallel, and reads the gate. */
         GATED,
         /** Prepares in parallel, and reads a spare gate. */
-        SPARE_GATED
+        SPARE_GATED,
+        /** A retry with a priority, which may meet older reservations, in a scenario without a backup. */
+        RESERVED,
+        /** The same, but reads the gate in the check and in the validation. */
+        RESERVED_GATED
     }
 
     private ModelPrograms() {}
@@ -60,6 +64,9 @@ final class ModelPrograms {
 
     private static void commit(
             ModelProcess process, Map<String, RegisterResult> read, Map<String, String> writes, CommitMode mode) {
+        process.isContested = mode == CommitMode.RESERVED || mode == CommitMode.RESERVED_GATED;
+        boolean isRetry = mode == CommitMode.RETRY || process.isContested;
+        boolean readsGate = mode == CommitMode.GATED || mode == CommitMode.RESERVED_GATED;
         List<TransactionEntry> entries = new ArrayList<>();
         List<SwapContent> oldValues = new ArrayList<>();
         read.forEach((key, result) -> {
@@ -73,13 +80,13 @@ final class ModelPrograms {
                     writes.containsKey(key),
                     value,
                     0));
-            if (writes.containsKey(key) && mode == CommitMode.RETRY) {
+            if (writes.containsKey(key) && isRetry) {
                 process.shortcuts.put(register, result); // the check passes, and the prepare finds any conflict
             } else if (writes.containsKey(key)) {
                 oldValues.add(SwapContent.of(result));
             }
         });
-        if (mode == CommitMode.RETRY) {
+        if (isRetry && !readsGate) {
             process.shortcuts.put(ModelProcess.GATE, NEVER_WRITTEN);
         }
         process.fallible = true;
@@ -102,12 +109,12 @@ final class ModelPrograms {
                         process,
                         ModelProcess.RECORD_BUCKET,
                         entries,
-                        mode == CommitMode.RETRY,
-                        0,
+                        isRetry,
+                        process.isContested ? 1 + process.index() : 0,
                         NO_DEADLINE,
                         callback)
                 .begin(oldValues);
-        if (mode != CommitMode.GATED) {
+        if (!readsGate) {
             process.shortcuts.put(ModelProcess.GATE, NEVER_WRITTEN);
         }
     }

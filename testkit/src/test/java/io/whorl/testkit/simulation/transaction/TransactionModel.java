@@ -31,6 +31,9 @@ import java.util.stream.Collectors;
  * Runs the real coordinator, resolver, finisher and sweeper in every order of their steps. A register is a linearizable cell
  * with a version. A fault is the death of a coordinator, or a swap that times out and takes effect later, or never.
  *
+ * <p>Reservations delay requests and reject prepares. Every delay is one of the orders, and a contested prepare may be rejected
+ * at any time. That covers any priorities, and reservations that expire or are lost with their writer.
+ *
  * <p>Whenever no process can take a step, no intent and no transaction record may remain, and the results of the calls and
  * the final values must have a serial order that respects real time. CASPaxos, purges, scans and retries are left to the
  * simulator.
@@ -143,11 +146,24 @@ final class TransactionModel {
         List<ModelCell> cells = applied ? swapped(state.cells(), step) : state.cells();
         ProcessState next = current.after(new ModelReply(index, applied, cells.get(register)));
         visit(new ModelMove(process, step, false), advance(state, cells, process, next, state.late(), 0));
-        if (step.type() == StepType.FALLIBLE_SWAP && state.faultsLeft() > 0) {
+        boolean isContested = step.type() == StepType.CONTESTED_PREPARE;
+        if (isContested) {
+            ProcessState rejected = current.after(new ModelReply(index, false, ModelCell.RESERVED));
+            visit(
+                    new ModelMove(process, List.of("rejected", step), false),
+                    advance(state, state.cells(), process, rejected, state.late(), 0));
+        }
+        if ((isContested || step.type() == StepType.FALLIBLE_SWAP) && state.faultsLeft() > 0) {
             Set<ModelStep> late = new LinkedHashSet<>(state.late());
             late.add(step);
             ProcessState timedOut = current.after(new ModelReply(index, false, null));
             visit(new ModelMove(process, step, true), advance(state, state.cells(), process, timedOut, late, 1));
+            if (isContested) {
+                ProcessState resent = current.after(new ModelReply(index, false, ModelCell.RESERVED_WHEN_RESENT));
+                visit(
+                        new ModelMove(process, List.of("rejected", step), true),
+                        advance(state, state.cells(), process, resent, late, 1));
+            }
         }
         return true;
     }

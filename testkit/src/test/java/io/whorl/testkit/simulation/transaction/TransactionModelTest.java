@@ -3,6 +3,8 @@ package io.whorl.testkit.simulation.transaction;
 import static io.whorl.testkit.simulation.checks.TransactionHistory.ABSENT;
 import static io.whorl.testkit.simulation.transaction.ModelPrograms.CommitMode.FIRST_ATTEMPT;
 import static io.whorl.testkit.simulation.transaction.ModelPrograms.CommitMode.GATED;
+import static io.whorl.testkit.simulation.transaction.ModelPrograms.CommitMode.RESERVED;
+import static io.whorl.testkit.simulation.transaction.ModelPrograms.CommitMode.RESERVED_GATED;
 import static io.whorl.testkit.simulation.transaction.ModelPrograms.CommitMode.RETRY;
 import static io.whorl.testkit.simulation.transaction.ModelPrograms.backup;
 import static io.whorl.testkit.simulation.transaction.ModelPrograms.gateExpiry;
@@ -39,6 +41,29 @@ class TransactionModelTest {
                         transaction("xy", Map.of("x", "B", "y", "B"), RETRY),
                         lateSweeper(0),
                         lateSweeper(1))),
+        RESERVED_RIVALS(
+                Map.of("x", "0", "y", ABSENT),
+                0,
+                List.of(
+                        transaction("xy", Map.of("x", "A", "y", "A"), RESERVED),
+                        transaction("xy", Map.of("y", "B"), RESERVED),
+                        lateSweeper(0),
+                        lateSweeper(1))),
+        RESERVATIONS_AND_FAULTS(
+                Map.of("x", "0", "y", ABSENT),
+                1,
+                List.of(
+                        transaction("xy", Map.of("x", ABSENT, "y", "A"), RESERVED),
+                        plainCalls("y=W", "x"),
+                        lateSweeper(0))),
+        RESERVATIONS_AND_A_BACKUP(
+                Map.of("x", "0", "y", ABSENT),
+                0,
+                List.of(
+                        transaction("xy", Map.of("x", "A", "y", "A"), RESERVED_GATED),
+                        backup("xy"),
+                        gateExpiry(),
+                        lateSweeper(0))),
         WRITE_SKEW(
                 Map.of("x", "0", "y", ABSENT),
                 0,
