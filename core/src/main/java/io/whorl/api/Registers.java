@@ -25,7 +25,8 @@ import java.util.function.Function;
  * <li>{@link RequestTimedOutException} if the outcome of a change is unknown. The exception holds the {@link Operation}
  *     with which to retry
  * <li>{@link ReplicasFailedException} if a change may have been sent before, the register has changed since, and the
- *     cluster cannot tell whether the change was applied and then overwritten, or will never be applied
+ *     cluster cannot tell whether the change was applied and then overwritten, or will never be applied. It has the
+ *     outcome {@link Outcome#NOT_APPLIED} if transactions have reserved the register for most of a change's timeout
  * </ul>
  */
 public interface Registers<K, V> {

@@ -24,6 +24,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on virtual time that transactions and plain changes of the same registers all make progress. */
@@ -207,6 +208,50 @@ class TransactionContentionTest {
                     }));
 
             assertThat(runs).hasValue(2);
+        });
+    }
+
+    @ParameterizedTest(name = "writes {0}, for {1} s")
+    @CsvSource({"alice, 3", "carol, 3", "carol, 12"})
+    void a_body_that_outlasts_the_timeout_of_plain_changes_commits_in_its_second_run(String written, int seconds) {
+        run(() -> {
+            cluster.network()
+                    .slow(
+                            cluster.hosts(),
+                            cluster.hosts(),
+                            Duration.ofMillis(50).toNanos());
+            BucketOperations client = world.home().connect(cluster);
+            Registers<String, Long> accounts = accounts(client);
+            AtomicLong runs = new AtomicLong();
+            List<WhorlException> failures = new ArrayList<>();
+            AtomicLong applied = new AtomicLong();
+
+            whileEachNodeRepeats(
+                    node -> {
+                        if (node != cluster.node(0)) {
+                            balance(node, "alice");
+                            return;
+                        }
+                        try {
+                            accounts(node).with(Duration.ofSeconds(2)).update("alice", old -> old.orElseThrow() + 1);
+                            applied.incrementAndGet();
+                        } catch (WhorlException e) {
+                            failures.add(e);
+                        }
+                    },
+                    () -> client.transact(Duration.ofMinutes(1), tx -> {
+                        runs.incrementAndGet();
+                        tx.put(accounts, written, tx.get(accounts, "alice").orElseThrow());
+                        return think(Duration.ofSeconds(seconds));
+                    }));
+
+            assertThat(runs).hasValue(2);
+            assertThat(failures).isNotEmpty().allSatisfy(failure -> {
+                assertThat(failure).hasMessageContaining("have reserved the register");
+                assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+            });
+            assertThat(accounts.update("alice", old -> old.orElseThrow()).value())
+                    .isEqualTo(applied.get());
         });
     }
 

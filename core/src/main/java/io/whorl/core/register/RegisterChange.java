@@ -264,7 +264,25 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
         } else if (slotsIfAllUnable.isPresent() && attempts.isEmpty() && !command.maybeSent()) {
             int majority = majorityOf(slotsIfAllUnable.get());
             fail(new GeneralFailure(FailureType.QUORUM_UNAVAILABLE, Outcome.NOT_APPLIED, 0, majority, lastRejection));
+        } else if (isOutlastedByReservations()) {
+            fail(
+                    new GeneralFailure(
+                            FailureType.REPLICAS_FAILED,
+                            Outcome.NOT_APPLIED,
+                            0,
+                            1,
+                            "nothing was changed, because " + lastRejection
+                                    + " for most of the timeout. Retry, raise the timeout, or make those transactions shorter"));
         }
+    }
+
+    /** A change that kept waiting until its deadline would end with an unknown outcome. */
+    private boolean isOutlastedByReservations() {
+        return lastRejection.equals(RegisterReservations.RESERVED)
+                && command.type() != RegisterOperationType.GET
+                && attempts.isEmpty()
+                && !command.maybeSent()
+                && command.deadlineNanos() - context.now() < (context.now() - sentAt) / 2;
     }
 
     private void onNotApplied(RegisterWriterResponse response) {

@@ -27,14 +27,15 @@ import java.util.function.Consumer;
  *   <li>The reserving get of a younger transaction waits, unless both transactions only read the register.
  *   <li>The prepare of a younger transaction is rejected. It must not wait, because the older transaction may be waiting
  *       for one of its other intents.
- *   <li>A plain change waits for the reservations that it has found, but for at most half of its timeout. If a prepare
- *       makes it fail, the next plain change overtakes the younger transactions, so that they cannot starve its caller.
+ *   <li>A plain change waits for the reservations that it has found, and is rejected if they outlast three quarters of its
+ *       timeout. Executing it then would starve every transaction that needs longer. If a prepare makes the change fail, the
+ *       next plain change overtakes the younger transactions, so that they cannot starve its caller.
  * </ul>
  *
  * <p>A reservation ends when its transaction changes the register or releases it, or when it is not renewed. It only delays
  * requests and fails attempts, so safety does not depend on it, and a new writer starts without reservations.
  *
- * <p>A request that has passed through an older release has no priority. Such a reservation holds back only plain changes,
+ * <p>A request that has passed through an older release has no priority. Such a reservation only delays plain changes,
  * and any prepare ends it. Such a prepare is never rejected, because the reservation may be its own.
  */
 public final class RegisterReservations {
@@ -46,6 +47,9 @@ public final class RegisterReservations {
 
     /** Shorter than the time after which a {@link RegisterChange} tries another writer. */
     private static final long MAX_WAIT_NANOS = 8_000_000_000L;
+
+    /** The detail of a rejection after a wait, by which a {@link RegisterChange} recognizes it. Part of the wire format. */
+    static final String RESERVED = "older transactions have reserved the register";
 
     private static final long NO_PRIORITY = 0;
 
@@ -77,7 +81,7 @@ public final class RegisterReservations {
         } else if (register != null && request.attributes().intent()) {
             register.onPrepare(request, execute, respond);
         } else if (register != null && isPlainChange(request)) {
-            register.onPlainChange(request, execute);
+            register.onPlainChange(request, execute, respond);
         } else {
             execute.run();
         }
@@ -104,6 +108,11 @@ public final class RegisterReservations {
                 RegisterAge.UNKNOWN,
                 Long.MAX_VALUE,
                 RegisterAttributes.NONE);
+    }
+
+    private static RegisterWriterResponse rejection(RegisterWriterRequest request) {
+        return new RegisterWriterResponse(
+                request.request(), request.replica(), RegisterWriterStatus.REFUSED, 0, RESERVED);
     }
 
     private static final class Reservation {
@@ -168,12 +177,7 @@ public final class RegisterReservations {
                             () -> byPriority.containsKey(priority) && hasOlderRival(priority, isExclusive),
                             execute),
                     request.timeoutNanos(),
-                    () -> respond.accept(new RegisterWriterResponse(
-                            request.request(),
-                            request.replica(),
-                            RegisterWriterStatus.REFUSED,
-                            0,
-                            "older transactions have reserved the register")));
+                    () -> respond.accept(rejection(request)));
         }
 
         private long leaseNanos(RegisterWriterRequest request) {
@@ -215,7 +219,7 @@ public final class RegisterReservations {
             release(request.priority());
         }
 
-        void onPlainChange(RegisterWriterRequest request, Runnable execute) {
+        void onPlainChange(RegisterWriterRequest request, Runnable execute, Consumer<RegisterWriterResponse> respond) {
             // A transaction on one register commits with a plain change.
             if (request.priority() != NO_PRIORITY && !hasOlderRival(request.priority(), true)) {
                 changeForTransaction(request, execute);
@@ -228,7 +232,13 @@ public final class RegisterReservations {
                         && (request.priority() == NO_PRIORITY
                                 ? byPriority.values().stream().anyMatch(found -> found.arrival < arrival)
                                 : hasOlderRival(request.priority(), true));
-                executeOrHold(new WaitingRequest(true, mustWait, execute), request.timeoutNanos() / 2, execute);
+                executeOrHold(new WaitingRequest(true, mustWait, execute), request.timeoutNanos() / 4 * 3, () -> {
+                    if (byPriority.higherKey(NO_PRIORITY) == null) {
+                        execute.run();
+                    } else {
+                        respond.accept(rejection(request));
+                    }
+                });
             }
         }
 
