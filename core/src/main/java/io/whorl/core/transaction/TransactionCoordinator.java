@@ -21,9 +21,12 @@ import io.whorl.core.transaction.TransactionRecord.ExpectedRegister;
 import io.whorl.core.transaction.TransactionRecord.TransactionStatus;
 import io.whorl.core.version.ByteWriter;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes one attempt to commit a transaction whose body has run.
@@ -46,6 +49,8 @@ import java.util.function.Consumer;
  * 5 can commit it, so every earlier failure is reported as not applied.
  */
 public final class TransactionCoordinator {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionCoordinator.class);
+
     private static final long GATE_POLL_NANOS = 20_000_000L;
 
     /** A longer series of prepares would be aborted by the callers that wait for it. */
@@ -412,6 +417,10 @@ public final class TransactionCoordinator {
     // ---- steps 5 and 6
 
     private void commit() {
+        if (commitSent || prepares.size() != writes.size() || !prepares.stream().allMatch(StepReply::isApplied)) {
+            throw new IllegalStateException(
+                    "transaction " + id() + " would be committed twice, or without all its intents");
+        }
         // A decision that meets the deadline would leave the caller with an unknown outcome.
         if (deadline - context.now() <= changeNanos) {
             failAtDeadline();
@@ -434,6 +443,7 @@ public final class TransactionCoordinator {
     }
 
     private void learnOutcome(Failure lost) {
+        LOG.debug("The commit of transaction {} got no response, so its record is read: {}", id(), lost.detail());
         Consumer<Decision> onDecided = decision -> {
             PlantedBugs bugs = context.bugs();
             if (bugs.has(PlantedBug.MISSING_RECORD_REPORTED_ABORTED)) {
@@ -466,6 +476,13 @@ public final class TransactionCoordinator {
 
     /** @param failure empty for a conflict */
     private void abort(Optional<Failure> failure) {
+        if (LOG.isDebugEnabled()) {
+            LOG.debug(
+                    "Transaction {} is aborted: {}",
+                    id(),
+                    failure.map(Failure::detail)
+                            .orElse(gateWasClosed ? "a backup has closed the gate" : "it has met a conflict"));
+        }
         failure.ifPresentOrElse(this::failUnapplied, () -> respond(false));
         cleanUp().beginWith(pending);
     }
@@ -480,6 +497,10 @@ public final class TransactionCoordinator {
         if (decision.record() != null) {
             new TransactionFinisher(context, transaction, decision).begin(prepares, () -> {});
         }
+    }
+
+    private String id() {
+        return HexFormat.of().formatHex(transaction.key().bytes());
     }
 
     // ---- responses

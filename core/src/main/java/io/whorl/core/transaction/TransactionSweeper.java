@@ -8,11 +8,14 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.transaction.TransactionDecider.Decision;
 import io.whorl.core.version.MalformedBytesException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Finishes the transactions that their coordinators have left behind. The sweeper looks through the lane's own replicas of
@@ -21,6 +24,7 @@ import java.util.function.Supplier;
  * a backup has left closed.
  */
 public final class TransactionSweeper {
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionSweeper.class);
     private static final long INTERVAL_NANOS = 30_000_000_000L;
     private static final long MIN_AGE_NANOS = 60_000_000_000L;
 
@@ -91,6 +95,10 @@ public final class TransactionSweeper {
                 context.swap(transaction, decision.state(), SwapContent.ABSENT, deadline, reply -> done.run());
             } else {
                 context.count(Counter.TRANSACTIONS_RECOVERED);
+                LOG.debug(
+                        "Transaction {} was left behind, and is finished as {}",
+                        HexFormat.of().formatHex(transaction.key().bytes()),
+                        decision.record().status());
                 new TransactionFinisher(context, transaction, decision).begin(List.of(), done);
             }
         };
