@@ -11,6 +11,8 @@ import io.whorl.api.BucketMismatchException;
 import io.whorl.api.Codec;
 import io.whorl.api.KeyEvent;
 import io.whorl.api.NodeClosedException;
+import io.whorl.api.Outcome;
+import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Subscription;
 import io.whorl.core.config.NodeOptions;
@@ -339,6 +341,37 @@ class ConsumerGroupTest {
             assertThatThrownBy(() -> indexer.subscription.awaitCurrent(LIMIT))
                     .isInstanceOf(BucketMismatchException.class)
                     .hasMessageContaining("has lost its positions in bucket 'whorl-consumers'");
+        });
+    }
+
+    @Test
+    void an_interrupted_consume_leaves_no_seat_behind() {
+        run(() -> {
+            Indexer other = new Indexer().start();
+            cluster.network()
+                    .slow(
+                            cluster.hosts(),
+                            cluster.hosts(),
+                            Duration.ofMillis(20).toNanos());
+            List<Outcome> outcomes = new ArrayList<>();
+            for (int millis = 10; millis < 250; millis += 30) {
+                CompletableFuture<Thread> caller = new CompletableFuture<>();
+                world.spawn(cluster.platform(0), "joining", () -> {
+                    caller.complete(Thread.currentThread());
+                    try {
+                        products.changes().consume("indexer", event -> {}).close();
+                    } catch (RequestInterruptedException e) {
+                        outcomes.add(e.outcome());
+                    }
+                });
+                world.sleep(Duration.ofMillis(millis));
+                caller.join().interrupt();
+                world.sleep(Duration.ofSeconds(1));
+
+                // A seat without a consumer would keep the group waiting for ten seconds.
+                other.subscription.awaitCurrent(Duration.ofSeconds(5));
+            }
+            assertThat(outcomes).contains(Outcome.UNKNOWN);
         });
     }
 

@@ -1,27 +1,34 @@
 package io.whorl.core.register;
 
 /**
- * Measures how long a lock has kept the same version, for a caller that is waiting to acquire it. Every renewal changes
- * the version. If the version has not changed for a whole lease, measured on the waiting caller's own clock, the lease
- * has expired. The clocks of two machines are therefore never compared.
+ * Measures how long a lease has gone without a renewal, for a caller that may take it over: that of a lock, or of a consumer
+ * in a group. Every renewal changes the lease's version. The age comes from the replicas' reports and the caller's own clock,
+ * so the clocks of two machines are never compared.
  */
 public final class LeaseObserver {
+    private boolean hasObserved;
     private long observedVersion;
     private long observedSince;
 
-    /** Records that the lock had the given version at the given time on the waiting caller's clock. */
-    public void observe(long version, long now) {
-        if (version != observedVersion) {
-            observedVersion = version;
-            observedSince = now;
-        }
+    /**
+     * Records that the lease had the given version at the given time on the caller's clock.
+     *
+     * @param reportedNanos the least age of that version according to the replicas; 0 if unknown
+     */
+    public void observe(long version, long reportedNanos, long now) {
+        long knownNanos = hasObserved && version == observedVersion ? ageNanos(now) : 0;
+        hasObserved = true;
+        observedVersion = version;
+        observedSince = now - Math.max(reportedNanos, knownNanos);
     }
 
-    /**
-     * Returns true if the lock has had the given version for longer than its owner's lease, so that it may be taken
-     * over.
-     */
-    public boolean hasExpired(long version, long leaseNanos, long now) {
-        return version == observedVersion && now - observedSince > leaseNanos;
+    /** Returns the least age of the version that was observed last. */
+    public long ageNanos(long now) {
+        return now - observedSince;
+    }
+
+    /** Returns true if that version has outlived its owner's lease, so that the lease may be taken over. */
+    public boolean hasExpired(long leaseNanos, long now) {
+        return ageNanos(now) > leaseNanos;
     }
 }

@@ -1,8 +1,9 @@
 package io.whorl.core.register;
 
 /**
- * The lease of a lock, as its owner sees it. The lease starts when the last successful renewal was sent. The owner
- * therefore gives up the lock before any other caller can acquire it, provided that their clocks run at the same rate.
+ * The lease of a lock, or of a consumer's partitions, as its owner sees it. The lease starts when the last successful renewal
+ * was sent. It therefore ends before a {@link LeaseObserver} lets another caller take over, provided that their clocks run at the
+ * same rate.
  */
 public final class LockLease {
     /** How often an owner renews its lock during one lease. */
@@ -56,7 +57,7 @@ public final class LockLease {
         version = Math.max(version, newVersion);
     }
 
-    /** Ends the lease earlier, because a test has skipped time during which the lock could not be renewed. */
+    /** Ends the lease earlier, because its owner gives it up, or a test has skipped time without renewing it. */
     public void shorten(long nanos) {
         heldUntil -= nanos;
     }

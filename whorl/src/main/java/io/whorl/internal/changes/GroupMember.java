@@ -39,6 +39,7 @@ final class GroupMember<K, V> implements Subscription, GroupProtocol.GroupListen
     private final RequestDispatcher requests;
     private final Platform platform;
     private final String description;
+    private final GroupRegister register;
     private final GroupProtocol<K, V> protocol;
     private final ThrottledWarning stepFailure;
     private final Thread thread;
@@ -69,7 +70,8 @@ final class GroupMember<K, V> implements Subscription, GroupProtocol.GroupListen
         this.platform = bucket.platform();
         this.description =
                 "group '" + group + "' of bucket '" + bucket.definition().name() + "'";
-        this.protocol = new GroupProtocol<>(changes, handler, GroupRegister.open(bucket, group), description, this);
+        this.register = GroupRegister.open(bucket, group);
+        this.protocol = new GroupProtocol<>(changes, handler, register, description, this);
         this.stepFailure = new ThrottledWarning(
                 platform,
                 LOG,
@@ -85,11 +87,24 @@ final class GroupMember<K, V> implements Subscription, GroupProtocol.GroupListen
             ChangesHandle<K, V> changes, String group, Consumer<? super KeyEvent<K, V>> handler) {
         ChangeFeed.requireFollowable(changes.bucket(), changes.scope());
         GroupMember<K, V> member = new GroupMember<>(changes, group, handler);
-        member.protocol.step(Intent.STAY, false, changes.bucket().reading().timeoutNanos());
-        member.thread.start();
-        member.requests.addStopListener(member.onNodeStop);
-        member.completion.whenComplete((closed, reason) -> member.logEnd(reason));
+        try {
+            member.protocol.step(Intent.STAY, false, changes.bucket().reading().timeoutNanos());
+        } catch (WhorlException e) {
+            // As with a lock, a call that fails must not leave a lease behind. The thread gives up the seat.
+            if (e.outcome() == Outcome.UNKNOWN && member.register.hasWritten() && !member.requests.isClosed()) {
+                member.close();
+                member.start();
+            }
+            throw e;
+        }
+        member.start();
         return member;
+    }
+
+    private void start() {
+        thread.start();
+        requests.addStopListener(onNodeStop);
+        completion.whenComplete((closed, reason) -> logEnd(reason));
     }
 
     private void logEnd(Throwable reason) {
@@ -102,6 +117,7 @@ final class GroupMember<K, V> implements Subscription, GroupProtocol.GroupListen
 
     private void run() {
         try {
+            register.awaitLastWrite(STEP_TIMEOUT_NANOS);
             for (boolean isDone = false; !isDone; ) {
                 pause();
                 boolean isLastStep = nodeStopped;

@@ -6,6 +6,7 @@ import io.whorl.api.Outcome;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.core.changes.ChangeToken;
 import io.whorl.core.changes.FollowPosition;
+import io.whorl.core.register.LockLease;
 import io.whorl.internal.changes.GroupRegister.GroupSnapshot;
 import io.whorl.internal.changes.GroupState.GroupSeat;
 import io.whorl.internal.changes.GroupState.PartitionSpan;
@@ -158,7 +159,7 @@ final class GroupProtocol<K, V> {
                 if (!seen.applied()) {
                     continue;
                 }
-                onWritten(plan, next, sentAt, createsGroup);
+                onWritten(plan, next, seen.version(), sentAt, createsGroup);
             } else if (plan.endsShare()) {
                 endShare();
             }
@@ -311,19 +312,19 @@ final class GroupProtocol<K, V> {
 
     // ---- acting
 
-    private void onWritten(GroupPlan plan, GroupState written, long sentAt, boolean createdGroup) {
+    private void onWritten(GroupPlan plan, GroupState written, long version, long sentAt, boolean createdGroup) {
         renewedAt = sentAt;
         savedPositions = plan.positions();
         if (plan.endsShare()) {
             endShare();
         } else if (share != null) {
-            share.lease().renew(sentAt + LEASE_NANOS);
+            share.lease().renew(version, sentAt);
             if (!plan.positions().isEmpty()) {
                 share.onPositionsSaved(written);
             }
         }
         if (plan.claimed().size() > 0) {
-            startShare(written, plan.claimed(), sentAt + LEASE_NANOS, createdGroup);
+            startShare(written, plan.claimed(), new LockLease(version, LEASE_NANOS, sentAt), createdGroup);
         }
     }
 
@@ -337,9 +338,9 @@ final class GroupProtocol<K, V> {
         share = null;
     }
 
-    private void startShare(GroupState group, PartitionSpan span, long validUntil, boolean isFirst) {
+    private void startShare(GroupState group, PartitionSpan span, LockLease lease, boolean isFirst) {
         LOG.debug("A consumer of {} takes the partitions {}", description, span);
-        GroupShare<K, V> started = new GroupShare<>(changes, handler, group, span, validUntil, listener::onProgress);
+        GroupShare<K, V> started = new GroupShare<>(changes, handler, group, span, lease, listener::onProgress);
         shareStartedAt = platform.nanoTime();
         share = started;
         if (listener.isEnding()) {

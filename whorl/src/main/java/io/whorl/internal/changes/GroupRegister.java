@@ -4,6 +4,7 @@ import io.whorl.api.AccessDeniedException;
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.GetPurpose;
 import io.whorl.core.register.RegisterOperation;
@@ -12,10 +13,12 @@ import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.internal.request.RequestDispatcher;
+import io.whorl.internal.request.WatchedCallback;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The register that holds the {@link GroupState} of one group. Its requests block. They do not count in the request
@@ -31,6 +34,9 @@ public final class GroupRegister {
     private final RequestDispatcher requests;
     private final BucketDefinition bucket;
     private final String key;
+
+    /** Completes when the last write has ended, even if its caller has stopped waiting; null before the first write. */
+    private volatile CompletableFuture<Boolean> lastWrite;
 
     /**
      * The register as a response has reported it.
@@ -110,8 +116,11 @@ public final class GroupRegister {
             result = requests.awaitWithin(
                     "group '" + key + "'",
                     timeoutNanos,
-                    (gateway, callback) ->
-                            gateway.submit(bucket, request, CoordinatorOptions.of(0, timeoutNanos), callback));
+                    (gateway, callback) -> gateway.submit(
+                            bucket,
+                            request,
+                            CoordinatorOptions.of(0, timeoutNanos),
+                            value == null ? callback : watch(callback)));
         } catch (BucketMismatchException e) {
             throw new BucketMismatchException(
                     "group '" + key + "' has lost its positions in bucket '" + BUCKET + "': " + e.getMessage());
@@ -121,6 +130,24 @@ public final class GroupRegister {
                 result.version(),
                 result.applied(),
                 Duration.ofNanos(result.age().storedNanos()));
+    }
+
+    private Callback<RegisterResult> watch(Callback<RegisterResult> callback) {
+        WatchedCallback<RegisterResult> watched = new WatchedCallback<>(callback);
+        lastWrite = watched.ended();
+        return watched;
+    }
+
+    /** Returns true if a write was sent, whatever became of it. */
+    boolean hasWritten() {
+        return lastWrite != null;
+    }
+
+    /** Waits for a write that an interrupted caller has left in flight. */
+    void awaitLastWrite(long timeoutNanos) {
+        if (hasWritten() && !lastWrite.isDone()) {
+            requests.awaitUninterruptibly(lastWrite, timeoutNanos);
+        }
     }
 
     private GroupState decode(byte[] value) {

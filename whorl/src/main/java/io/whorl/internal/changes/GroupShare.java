@@ -7,6 +7,7 @@ import io.whorl.core.changes.FollowPosition;
 import io.whorl.core.changes.FollowScope;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
+import io.whorl.core.register.LockLease;
 import io.whorl.core.version.ByteKey;
 import io.whorl.internal.changes.GroupState.PartitionSpan;
 import io.whorl.internal.changes.GroupState.Redelivery;
@@ -61,7 +62,7 @@ final class GroupShare<K, V> {
             Consumer<? super KeyEvent<K, V>> handler,
             GroupState group,
             PartitionSpan span,
-            long validUntil,
+            LockLease granted,
             Runnable onProgress) {
         this.bucket = changes.bucket();
         this.platform = bucket.platform();
@@ -69,7 +70,7 @@ final class GroupShare<K, V> {
         this.epoch = group.epoch();
         this.span = span;
         this.onProgress = onProgress;
-        this.lease = new ShareLease(platform, validUntil);
+        this.lease = new ShareLease(platform, granted);
         FollowScope all = changes.scope();
         FollowScope own = new FollowScope(span.first(), span.end(), all.prefix(), all.values(), all.listing());
         this.stream = new KeyEventStream<>(

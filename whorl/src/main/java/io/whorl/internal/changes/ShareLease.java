@@ -1,5 +1,6 @@
 package io.whorl.internal.changes;
 
+import io.whorl.core.register.LockLease;
 import io.whorl.internal.platform.Platform;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,7 +15,7 @@ final class ShareLease implements DeliveryGate {
     private final Platform platform;
 
     // Guarded by this object's monitor.
-    private long validUntil;
+    private final LockLease lease;
     private boolean stopped;
     private boolean givenUp;
     private boolean inCall;
@@ -22,9 +23,9 @@ final class ShareLease implements DeliveryGate {
     private byte[] lastKey;
     private long lastCallEndedAt;
 
-    ShareLease(Platform platform, long validUntil) {
+    ShareLease(Platform platform, LockLease lease) {
         this.platform = platform;
-        this.validUntil = validUntil;
+        this.lease = lease;
     }
 
     /** Waits while the lease has expired, because a renewal may yet show that no other consumer has taken over. */
@@ -61,13 +62,13 @@ final class ShareLease implements DeliveryGate {
     }
 
     synchronized boolean isValid() {
-        return validUntil - platform.nanoTime() > 0;
+        return lease.isHeld(platform.nanoTime());
     }
 
     /** Extends the lease, unless it was given up. */
-    synchronized void renew(long until) {
+    synchronized void renew(long version, long sentAt) {
         if (!givenUp) {
-            validUntil = until;
+            lease.onRenewed(version, sentAt);
             platform.notifyAllOn(this);
         }
     }
@@ -80,9 +81,7 @@ final class ShareLease implements DeliveryGate {
 
     /** Ends the lease now and for good, because another consumer may take over at any time. */
     synchronized void giveUp() {
-        if (isValid()) {
-            validUntil = platform.nanoTime();
-        }
+        lease.shorten(Math.max(0, lease.remainingNanos(platform.nanoTime())));
         givenUp = true;
     }
 
@@ -109,7 +108,7 @@ final class ShareLease implements DeliveryGate {
 
     /** Returns true if the last call has ended after the lease. */
     synchronized boolean wasLastCallLate() {
-        return hasCalled && lastCallEndedAt - validUntil >= 0;
+        return hasCalled && !lease.isHeld(lastCallEndedAt);
     }
 
     /** Returns the key of the last call; null if that was a {@code Missed}. */

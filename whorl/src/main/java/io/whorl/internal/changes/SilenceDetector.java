@@ -1,5 +1,6 @@
 package io.whorl.internal.changes;
 
+import io.whorl.core.register.LeaseObserver;
 import io.whorl.internal.changes.GroupState.GroupSeat;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -14,9 +15,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class SilenceDetector {
     private final long timeoutNanos;
-    private Map<Long, SeenHeartbeat> seen = new HashMap<>();
-
-    private record SeenHeartbeat(long heartbeat, long since) {}
+    private Map<Long, LeaseObserver> seen = new HashMap<>();
 
     SilenceDetector(long timeoutNanos) {
         this.timeoutNanos = timeoutNanos;
@@ -29,15 +28,13 @@ final class SilenceDetector {
      * @param now a time after the state was received
      */
     Set<Long> observe(GroupState group, long ageNanos, long now) {
-        Map<Long, SeenHeartbeat> next = new HashMap<>();
+        Map<Long, LeaseObserver> next = new HashMap<>();
         Set<Long> silent = new HashSet<>();
         for (GroupSeat seat : group.seats()) {
-            SeenHeartbeat before = seen.get(seat.consumer());
-            boolean isUnchanged = before != null && before.heartbeat() == seat.heartbeat();
-            long reported = TimeUnit.MILLISECONDS.toNanos(seat.silentMillis()) + ageNanos;
-            long silentNanos = Math.max(reported, isUnchanged ? now - before.since() : 0);
-            next.put(seat.consumer(), new SeenHeartbeat(seat.heartbeat(), now - silentNanos));
-            if (silentNanos >= timeoutNanos) {
+            LeaseObserver lease = seen.getOrDefault(seat.consumer(), new LeaseObserver());
+            lease.observe(seat.heartbeat(), TimeUnit.MILLISECONDS.toNanos(seat.silentMillis()) + ageNanos, now);
+            next.put(seat.consumer(), lease);
+            if (lease.hasExpired(timeoutNanos, now)) {
                 silent.add(seat.consumer());
             }
         }
@@ -49,8 +46,8 @@ final class SilenceDetector {
     GroupState withSilences(GroupState group, long now) {
         return group.withSeats(group.seats().stream()
                 .map(seat -> {
-                    SeenHeartbeat last = seen.get(seat.consumer());
-                    long nanos = last == null ? 0 : Math.min(timeoutNanos, now - last.since());
+                    LeaseObserver last = seen.get(seat.consumer());
+                    long nanos = last == null ? 0 : Math.min(timeoutNanos, last.ageNanos(now));
                     return seat.silentFor(TimeUnit.NANOSECONDS.toMillis(nanos));
                 })
                 .toList());

@@ -126,8 +126,8 @@ public final class LocalLocks {
                 claims.remove(claims.keySet().iterator().next());
             }
             long now = platform.nanoTime();
-            claim.observe(lock.version(), now);
-            return claim.hasExpired(lock.version(), lock.value().leaseNanos(), now);
+            claim.observe(lock.version(), 0, now);
+            return claim.hasExpired(lock.value().leaseNanos(), now);
         }
     }
 }

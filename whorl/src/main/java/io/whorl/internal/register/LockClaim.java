@@ -13,6 +13,7 @@ import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
+import io.whorl.internal.request.WatchedCallback;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -14,6 +14,7 @@ import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;
+import io.whorl.internal.request.WatchedCallback;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.request;
 
 import io.whorl.api.Outcome;
 import io.whorl.core.message.Callback;
@@ -9,11 +9,11 @@ import java.util.concurrent.CompletableFuture;
  * Passes a request's outcome on, and reports that the request has ended, even if its caller has stopped waiting. An
  * interrupted caller needs that to undo a write that is still in flight.
  */
-final class WatchedCallback<T> implements Callback<T> {
+public final class WatchedCallback<T> implements Callback<T> {
     private final Callback<T> callback;
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
 
-    WatchedCallback(Callback<T> callback) {
+    public WatchedCallback(Callback<T> callback) {
         this.callback = callback;
     }
 
@@ -21,7 +21,7 @@ final class WatchedCallback<T> implements Callback<T> {
      * Returns a future that completes normally when the request has succeeded or failed. Its value is true if the outcome
      * is unknown.
      */
-    CompletableFuture<Boolean> ended() {
+    public CompletableFuture<Boolean> ended() {
         return ended;
     }
 
