@@ -16,6 +16,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on virtual time many simultaneous calls for one key, on a slow network. */
 class HotLimitTest {
@@ -68,9 +70,15 @@ class HotLimitTest {
         world.await("all calls have ended", () -> results.size() + failures.size() == CALLS);
     }
 
-    @Test
-    void every_call_is_answered_and_exactly_the_tokens_are_granted() {
+    @ParameterizedTest(name = "{0} ms more for a round trip")
+    @ValueSource(ints = {0, 220})
+    void every_call_is_answered_and_exactly_the_tokens_are_granted(int millis) {
         run(() -> {
+            cluster.network()
+                    .slow(
+                            cluster.hosts(),
+                            cluster.hosts(),
+                            Duration.ofMillis(millis / 2).toNanos());
             for (int i = 0; i < CALLS / 2; i++) {
                 startCall(i % 3);
                 limits(i % 3)

@@ -35,6 +35,9 @@ import org.slf4j.LoggerFactory;
  *   <li>If the call hangs, the consumer gives up its seat until the call has ended, so that the others share its target.
  * </ol>
  *
+ * <p>On a slow network, a distant consumer would lose every compare-and-set, and then its lease. A consumer that has lost a slow
+ * one therefore reserves the register for its next steps, as a transaction does. The longest wait goes first.
+ *
  * <p>Every decision follows from the state that was read, so a write with an unknown outcome needs no special treatment.
  * Only a write that is known to be applied starts a stream, renews a lease, or ends the account of a share. Used by one
  * thread at a time, unless a method says otherwise.
@@ -49,6 +52,12 @@ final class GroupProtocol<K, V> {
     private static final long MIN_HANG_NANOS = 10_000_000_000L;
     private static final long RENEWAL_NANOS = 2_000_000_000L;
     private static final long SAVE_NANOS = 1_000_000_000L;
+
+    /** Losing for a shorter time costs less than reserving the register. */
+    private static final long MIN_CONTENTION_NANOS = 200_000_000L;
+
+    /** How long a consumer keeps reserving the register after it has lost a write. */
+    private static final long RESERVING_NANOS = 60_000_000_000L;
 
     private static final Logger LOG = LoggerFactory.getLogger(GroupProtocol.class);
 
@@ -89,6 +98,11 @@ final class GroupProtocol<K, V> {
     private long heartbeat;
     private long renewedAt;
 
+    /** When the last step succeeded. The first step counts as overdue, because the caller of {@code consume} waits for it. */
+    private long steppedAt;
+
+    private long reservesUntil;
+
     /** True while the consumer does without a seat, because the last call of a stopped share does not end. */
     private boolean isHung;
 
@@ -127,6 +141,8 @@ final class GroupProtocol<K, V> {
         this.platform = changes.bucket().platform();
         this.id = platform.randomUuid().getMostSignificantBits();
         this.behindSince = platform.nanoTime();
+        this.reservesUntil = behindSince;
+        this.steppedAt = behindSince - SILENCE_NANOS;
     }
 
     /**
@@ -137,8 +153,20 @@ final class GroupProtocol<K, V> {
      * @throws io.whorl.api.WhorlException if a request fails, or if other consumers write first until the timeout
      */
     Optional<GroupState> step(Intent intent, boolean raisesBarrier, long timeoutNanos) {
-        long deadline = platform.nanoTime() + timeoutNanos;
-        for (GroupSnapshot seen = register.read(timeoutNanos); ; ) {
+        try {
+            Optional<GroupState> group = readAndWrite(intent, raisesBarrier, timeoutNanos);
+            steppedAt = platform.nanoTime();
+            return group;
+        } finally {
+            register.release();
+        }
+    }
+
+    private Optional<GroupState> readAndWrite(Intent intent, boolean raisesBarrier, long timeoutNanos) {
+        long startedAt = platform.nanoTime();
+        long deadline = startedAt + timeoutNanos;
+        boolean reserves = startedAt - reservesUntil < 0;
+        for (GroupSnapshot seen = reserves ? reserve(intent, deadline) : register.read(timeoutNanos); ; ) {
             Optional<GroupState> stored = known == null ? Optional.of(groupToJoin(seen.state())) : seen.state();
             boolean isGone = known != null
                     && stored.filter(group -> group.id() == known.id()).isEmpty();
@@ -157,6 +185,10 @@ final class GroupProtocol<K, V> {
                 GroupState next = withProgress(plan);
                 seen = register.write(seen, next, remaining(deadline));
                 if (!seen.applied()) {
+                    if (platform.nanoTime() - startedAt >= MIN_CONTENTION_NANOS) {
+                        reservesUntil = platform.nanoTime() + RESERVING_NANOS;
+                        seen = reserve(intent, deadline);
+                    }
                     continue;
                 }
                 onWritten(plan, next, seen.version(), sentAt, createsGroup);
@@ -165,6 +197,12 @@ final class GroupProtocol<K, V> {
             }
             return isGone ? Optional.empty() : Optional.of(adopt(plan.state()));
         }
+    }
+
+    /** A closing node cannot wait for its turn, so it counts as overdue. */
+    private GroupSnapshot reserve(Intent intent, long deadline) {
+        long waitedNanos = intent == Intent.LEAVE_FOR_GOOD ? SILENCE_NANOS : platform.nanoTime() - steppedAt;
+        return register.reserve(waitedNanos, remaining(deadline));
     }
 
     private long remaining(long deadline) {

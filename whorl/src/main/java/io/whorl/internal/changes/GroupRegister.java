@@ -11,11 +11,14 @@ import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.transaction.RegisterAddress;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.internal.request.RequestDispatcher;
+import io.whorl.internal.request.ReservationRenewer;
 import io.whorl.internal.request.WatchedCallback;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +40,9 @@ public final class GroupRegister {
 
     /** Completes when the last write has ended, even if its caller has stopped waiting; null before the first write. */
     private volatile CompletableFuture<Boolean> lastWrite;
+
+    /** Null unless the register is reserved. */
+    private ReservationRenewer reservation;
 
     /**
      * The register as a response has reported it.
@@ -100,6 +106,29 @@ public final class GroupRegister {
         return send(RegisterOperationType.GET, GetPurpose.NEEDS_AGE.code(), null, timeoutNanos);
     }
 
+    /**
+     * Reads the group once all consumers that have been waiting longer have written. The others then wait for the next write, or
+     * for {@link #release}.
+     */
+    GroupSnapshot reserve(long waitedNanos, long timeoutNanos) {
+        if (reservation == null) {
+            reservation = ReservationRenewer.open(requests, waitedNanos);
+            reservation.add(Map.of(RegisterAddress.of(bucket.number(), key.getBytes(StandardCharsets.UTF_8)), bucket));
+        }
+        reservation.renewFor(timeoutNanos);
+        // A writer of an older release would hold back this consumer's own write, so it reserves for only a
+        // millisecond.
+        return send(RegisterOperationType.GET, GetPurpose.RESERVE_TO_CHANGE.code() + 1, null, timeoutNanos);
+    }
+
+    /** Ends the reservation, if there is one. */
+    void release() {
+        if (reservation != null) {
+            reservation.close();
+            reservation = null;
+        }
+    }
+
     /** Writes the group, if the register is still as it was seen. Otherwise returns its current state. */
     public GroupSnapshot write(GroupSnapshot seen, GroupState next, long timeoutNanos) {
         RegisterOperationType type =
@@ -110,7 +139,8 @@ public final class GroupRegister {
     private GroupSnapshot send(RegisterOperationType type, long expected, byte[] value, long timeoutNanos) {
         long operationId = requests.platform().randomUuid().getMostSignificantBits();
         RegisterRequest request = new RegisterRequest(
-                new RegisterOperation(key.getBytes(StandardCharsets.UTF_8), type, expected, operationId, value, false));
+                new RegisterOperation(key.getBytes(StandardCharsets.UTF_8), type, expected, operationId, value, false)
+                        .withPriority(reservation == null ? 0 : reservation.priority()));
         RegisterResult result;
         try {
             result = requests.awaitWithin(

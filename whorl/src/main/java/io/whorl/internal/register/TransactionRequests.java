@@ -116,7 +116,7 @@ final class TransactionRequests implements AutoCloseable {
             close();
         } else {
             if (reservations == null) {
-                reservations = TransactionReservations.open(requests, timeoutNanos - remainingNanos());
+                reservations = new TransactionReservations(requests, timeoutNanos - remainingNanos());
             }
             reservations.onConflict(used, attemptNanos, Math.max(0, attemptNanos - requestNanos));
         }
