@@ -245,7 +245,8 @@ final class SweepScheduler {
     /**
      * Returns true if the replica's expired records must stay for now. In a last-write-wins bucket an expired value
      * still hides older concurrent values. If it were swept first, an older value that arrives from a fallback node
-     * would become visible.
+     * would become visible. In a bucket with an expiry, that value has expired too, unless a write has overridden the
+     * expiry. A full disk does not wait for that case, because it would reject all writes while one member is down.
      */
     private boolean mustWaitForHints(Replica replica) {
         if (bugs.has(PlantedBug.SWEPT_BEFORE_HINTS)) {
@@ -262,7 +263,15 @@ final class SweepScheduler {
         if (waitingForHintsSince.isEmpty()) {
             waitingForHintsSince = OptionalLong.of(now);
         }
-        return now - waitingForHintsSince.getAsLong() < MAX_WAIT_FOR_HINTS_NANOS && !memoryNearlyFull.getAsBoolean();
+        boolean needsSpace = memoryNearlyFull.getAsBoolean() || (!shard.hasSpace() && hasExpiry(replica));
+        return now - waitingForHintsSince.getAsLong() < MAX_WAIT_FOR_HINTS_NANOS && !needsSpace;
+    }
+
+    private boolean hasExpiry(Replica replica) {
+        return shard.state()
+                .bucket(replica.id().bucket())
+                .flatMap(bucket -> bucket.options().expireAfter())
+                .isPresent();
     }
 
     private boolean hasExpiredCounters(Replica replica, long now) {

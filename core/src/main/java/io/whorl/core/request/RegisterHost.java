@@ -311,7 +311,7 @@ public final class RegisterHost implements RegisterContext {
 
     @Override
     public boolean hasSpaceForValue() {
-        return storage().hasSpace() || context.diskSpace().hasReserve();
+        return context.diskSpace().admitsRegisterValue();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.whorl.core.meter.Counter;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.StorageException.StorageErrorType;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,19 @@ public final class DiskSpace {
     /** Returns true if the engine keeps a {@link SpaceReserve}, and it is not used up. */
     public boolean hasReserve() {
         return reserve != null && reserve.hasReserve();
+    }
+
+    /** Returns true if a register's value may be stored. The engine never rejects those, so a lack of space is recorded here. */
+    public boolean admitsRegisterValue() {
+        if (context.ports().storage().hasSpace() || hasReserve()) {
+            return true;
+        }
+        if (!isFull()) {
+            onDiskFull(new StorageException(
+                    StorageErrorType.FULL,
+                    "no space is left for the value of a register; delete data or free some space"));
+        }
+        return false;
     }
 
     /** See {@link SpaceReserve#admitsHint}. Always true for a disk. */

@@ -126,6 +126,9 @@ class RegisterRetryTest {
                 assertThat(answer.failure.outcome()).isEqualTo(Outcome.UNKNOWN);
                 assertThat(answer.failure.detail()).contains("no space left");
             }
+            assertThat(nodes)
+                    .filteredOn(node -> node != withSpace)
+                    .anyMatch(node -> node.node.monitor().isStorageFull());
 
             nodes.forEach(node -> node.storage.onlyReserveLeft = false);
             assertThat(send(put).result.applied()).isTrue();
