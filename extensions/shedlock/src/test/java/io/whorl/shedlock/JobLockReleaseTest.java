@@ -103,6 +103,59 @@ class JobLockReleaseTest {
     }
 
     @Test
+    void an_extension_outlasts_a_short_outage() {
+        run(() -> {
+            SimpleLock held = lock(0, "job")
+                    .orElseThrow()
+                    .extend(SECOND.multipliedBy(15), Duration.ZERO)
+                    .orElseThrow();
+            isolateFirstNode();
+            world.sleep(SECOND.multipliedBy(8));
+            world.kernel().after(SECOND.multipliedBy(2).toNanos(), cluster.network()::heal);
+
+            assertThat(held.extend(Duration.ofMinutes(1), Duration.ZERO)).isPresent();
+
+            world.sleep(SECOND.multipliedBy(30));
+            assertThat(lock(1, "job")).isEmpty();
+        });
+    }
+
+    @Test
+    void an_extension_fails_once_the_lock_has_ended() {
+        run(() -> {
+            SimpleLock held = lock(0, "job")
+                    .orElseThrow()
+                    .extend(SECOND.multipliedBy(30), Duration.ZERO)
+                    .orElseThrow();
+            isolateFirstNode();
+
+            assertThatThrownBy(() -> held.extend(Duration.ofHours(1), Duration.ZERO))
+                    .isInstanceOf(QuorumUnavailableException.class);
+
+            world.sleep(SECOND);
+            assertThat(lock(1, "job")).isPresent();
+        });
+    }
+
+    @Test
+    void an_unlock_ends_an_extension_that_is_retrying() {
+        run(() -> {
+            SimpleLock held = lock(0, "job", Duration.ofMinutes(1)).orElseThrow();
+            isolateFirstNode();
+            world.spawn(
+                    "extend",
+                    () -> assertThat(held.extend(Duration.ofHours(1), Duration.ZERO))
+                            .isEmpty());
+            world.sleep(SECOND.multipliedBy(8));
+            world.spawn("unlock", held::unlock);
+            cluster.network().heal();
+            world.sleep(Duration.ofMinutes(1));
+
+            assertThat(lock(1, "job")).isPresent();
+        });
+    }
+
+    @Test
     void an_unlock_outlasts_a_short_outage() {
         run(() -> {
             SimpleLock held = lock(0, "job").orElseThrow();

@@ -7,6 +7,7 @@ import io.whorl.api.Outcome;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.register.RegisterOperation;
@@ -16,6 +17,7 @@ import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.RequestDispatcher;
+import io.whorl.internal.request.TransientFailures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -53,7 +55,13 @@ public final class JobLock {
     /** In the past until the lock is acquired, because a job that has not run must not be skipped. */
     private volatile Instant earliestEnd = Instant.EPOCH;
 
+    /** The end that the last acknowledged write has stored. */
+    private volatile Instant confirmedEnd = Instant.EPOCH;
+
     private volatile long version;
+
+    /** Stops an extension on another thread, which could otherwise prolong what the release leaves in the register. */
+    private volatile boolean isReleasing;
 
     /** Unregisters a lock that the application never releases. */
     private volatile Lane.Timer expiry = () -> {};
@@ -102,8 +110,27 @@ public final class JobLock {
         }
     }
 
-    /** Counts both times again from now. Returns false if the lock has ended. */
+    /**
+     * Counts both times again from now. Returns false if the lock has ended. Retries while the lock holds, because ShedLock
+     * stops renewing a lock after one exception.
+     */
     public boolean extend(Duration atMost, Duration atLeast) {
+        for (int failures = 0; !isReleasing; failures++) {
+            try {
+                return tryExtend(atMost, atLeast);
+            } catch (WhorlException e) {
+                if (!TransientFailures.isTransient(e, requests)
+                        || !now().isBefore(confirmedEnd)
+                        || Thread.currentThread().isInterrupted()) {
+                    throw e;
+                }
+                requests.platform().parkNanos(this, Backoff.OVERLOAD.delayAfter(failures));
+            }
+        }
+        return false;
+    }
+
+    private boolean tryExtend(Duration atMost, Duration atLeast) {
         boolean isBucketGone = requests.node()
                 .state()
                 .filter(state -> state.epoch() >= ops.bucket().number()
@@ -112,7 +139,9 @@ public final class JobLock {
         if (!isBucketGone && take(atMost, atLeast, false)) {
             return true;
         }
-        unregister();
+        if (!isReleasing) {
+            unregister();
+        }
         return false;
     }
 
@@ -124,7 +153,7 @@ public final class JobLock {
                 Optional<Held<String>> stored = read();
                 boolean mayTake = stored.map(held -> parse(held.value()))
                         .filter(lease -> lease.isHeldAt(now()))
-                        .map(lease -> lease.owner().equals(id))
+                        .map(lease -> lease.owner().equals(id) && !isReleasing)
                         .orElse(mayBeFree);
                 if (!mayTake || write(stored, capped(atMost), capped(atLeast))) {
                     return mayTake;
@@ -157,6 +186,7 @@ public final class JobLock {
             return false;
         }
         version = change.current().map(Held::version).orElse(version);
+        confirmedEnd = end;
         expiry.cancel();
         if (!locks.add(this)) {
             throw requests.closedException();
@@ -172,6 +202,7 @@ public final class JobLock {
      * @throws WhorlException if the lock is not released in time. The attempts then continue in the background
      */
     public void release() {
+        isReleasing = true;
         LockRelease<String> release = new LockRelease<>(ops, locks, key, owner);
         release.ended().thenRun(this::unregister);
         release.start(version, claim.hasUnknownWrite());
