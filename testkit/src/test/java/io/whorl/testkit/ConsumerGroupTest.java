@@ -20,6 +20,7 @@ import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.internal.catalog.ConsumerGroups;
 import io.whorl.internal.catalog.ConsumerGroups.GroupSummary;
+import io.whorl.support.CapturedLog;
 import io.whorl.testkit.simulation.product.Machine;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
@@ -430,6 +431,23 @@ class ConsumerGroupTest {
             assertThat(sink.values()).containsOnly("second");
             assertThat(hung.events).hasSizeGreaterThan(KEYS / 4);
         });
+    }
+
+    @Test
+    void a_handler_that_hangs_is_logged_once_with_its_key() {
+        try (CapturedLog log = new CapturedLog()) {
+            run(() -> {
+                Indexer hung = startIndexer();
+                hung.subscription.awaitCurrent(LIMIT);
+                products.put("harmless", "value");
+                world.sleep(Duration.ofSeconds(15));
+                hung.blocksOn = event -> true;
+                products.put("poison", "value");
+                world.sleep(Duration.ofSeconds(30));
+                hung.release.complete(null);
+            });
+            assertThat(log.text()).containsOnlyOnce("has not returned from").contains("key 'poison'");
+        }
     }
 
     @Test

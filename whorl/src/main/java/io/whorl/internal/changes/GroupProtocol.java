@@ -153,6 +153,9 @@ final class GroupProtocol<K, V> {
      * @throws io.whorl.api.WhorlException if a request fails, or if other consumers write first until the timeout
      */
     Optional<GroupState> step(Intent intent, boolean raisesBarrier, long timeoutNanos) {
+        if (share != null) {
+            share.lease().takeHungCall(MIN_HANG_NANOS).ifPresent(this::warnOfHungCall);
+        }
         try {
             Optional<GroupState> group = readAndWrite(intent, raisesBarrier, timeoutNanos);
             steppedAt = platform.nanoTime();
@@ -203,6 +206,15 @@ final class GroupProtocol<K, V> {
     private GroupSnapshot reserve(Intent intent, long deadline) {
         long waitedNanos = intent == Intent.LEAVE_FOR_GOOD ? SILENCE_NANOS : platform.nanoTime() - steppedAt;
         return register.reserve(waitedNanos, remaining(deadline));
+    }
+
+    private void warnOfHungCall(String event) {
+        LOG.warn(
+                "The handler of {} has not returned from {} for {} s. The consumer's other keys wait, and a consumer"
+                        + " that takes over may hang on the same event. Give the handler a timeout, or correct the value",
+                description,
+                event,
+                MIN_HANG_NANOS / 1_000_000_000L);
     }
 
     private long remaining(long deadline) {

@@ -1,7 +1,9 @@
 package io.whorl.internal.changes;
 
 import io.whorl.core.register.LockLease;
+import io.whorl.internal.QuotedKey;
 import io.whorl.internal.platform.Platform;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +23,8 @@ final class ShareLease implements DeliveryGate {
     private boolean inCall;
     private boolean hasCalled;
     private byte[] lastKey;
+    private long lastCallStartedAt;
+    private boolean isLastCallReported;
     private long lastCallEndedAt;
 
     ShareLease(Platform platform, LockLease lease) {
@@ -44,6 +48,8 @@ final class ShareLease implements DeliveryGate {
         inCall = true;
         hasCalled = true;
         lastKey = key;
+        lastCallStartedAt = platform.nanoTime();
+        isLastCallReported = false;
         return true;
     }
 
@@ -100,6 +106,15 @@ final class ShareLease implements DeliveryGate {
         } catch (InterruptedException e) {
             LOG.debug("The wait for the handler of a group was interrupted");
         }
+    }
+
+    /** Describes the event of a call that has been running for the given time. Does so once for each call. */
+    synchronized Optional<String> takeHungCall(long nanos) {
+        if (!inCall || isLastCallReported || platform.nanoTime() - lastCallStartedAt < nanos) {
+            return Optional.empty();
+        }
+        isLastCallReported = true;
+        return Optional.of(lastKey == null ? "a Missed event" : "key " + QuotedKey.of(lastKey));
     }
 
     synchronized boolean hasCalled() {

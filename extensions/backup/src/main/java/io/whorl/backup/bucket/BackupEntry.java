@@ -1,8 +1,7 @@
 package io.whorl.backup.bucket;
 
-import java.nio.charset.StandardCharsets;
+import io.whorl.internal.QuotedKey;
 import java.time.InstantSource;
-import java.util.HexFormat;
 import java.util.List;
 
 /**
@@ -28,8 +27,6 @@ public record BackupEntry(byte[] key, long expiry, List<byte[]> values) {
      */
     public static final int MAX_TOTAL_VALUE_BYTES = 16 << 20;
 
-    private static final int MAX_QUOTED_CHARACTERS = 77;
-
     /** Returns true if the entry has expired by the target cluster's time. */
     public boolean hasExpired(InstantSource clock) {
         return expiry > 0 && expiry <= clock.millis();
@@ -42,16 +39,7 @@ public record BackupEntry(byte[] key, long expiry, List<byte[]> values) {
 
     /** Formats the key for a message: as text if it is printable UTF-8, and in hexadecimal otherwise. */
     public String keyForMessage() {
-        String text = new String(key, StandardCharsets.UTF_8);
-        return text.chars().anyMatch(character -> character == '\uFFFD' || Character.isISOControl(character))
-                ? "0x" + shorten(HexFormat.of().formatHex(key))
-                : "'" + shorten(text) + "'";
-    }
-
-    private static String shorten(String text) {
-        return text.codePointCount(0, text.length()) <= MAX_QUOTED_CHARACTERS
-                ? text
-                : text.substring(0, text.offsetByCodePoints(0, MAX_QUOTED_CHARACTERS)) + "…";
+        return QuotedKey.of(key);
     }
 
     /** Returns the newest values whose total size is within {@link #MAX_TOTAL_VALUE_BYTES}. */
