@@ -164,6 +164,17 @@ class SimulationCallersTest {
     }
 
     @Test
+    void a_failed_assertion_in_an_asynchronous_call_fails_the_run_although_its_future_is_ignored() {
+        SimulationResult result = runWithoutFaults(whorl -> whorl.bucket("values", Codec.utf8(), Codec.int64())
+                .async()
+                .update("k", value -> {
+                    throw new AssertionError("the balance is negative");
+                }));
+
+        assertThat(result.report()).contains("CALLER_FAILED", "the balance is negative");
+    }
+
+    @Test
     void a_call_from_another_thread_fails_the_run_although_that_thread_hides_its_exception() {
         SimulationResult result = runWithoutFaults(whorl -> {
             Registers<String, Long> totals = totals(whorl);

@@ -105,6 +105,9 @@ public interface Platform {
     /** See {@link CompletableFuture#join}. */
     <T> T join(CompletableFuture<T> future);
 
+    /** Called when an assertion has failed the future of a call, which the application may never look at. */
+    default void onAssertionFailed(AssertionError error) {}
+
     /** Waits until a future has completed in any way. Returns false if the time is up first. */
     boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException;
 }

@@ -131,6 +131,9 @@ public final class Op<R> {
         @Override
         public void fail(Throwable thrown) {
             recordFailure(thrown);
+            if (recorder != null && thrown instanceof AssertionError error) {
+                recorder.onAssertionFailed(error);
+            }
             future.completeExceptionally(thrown);
         }
     }

@@ -28,6 +28,11 @@ public final class RequestRecorder {
         FlightEvents.succeeded(gateway.id(), kind, nanos);
     }
 
+    /** See {@link Platform#onAssertionFailed}. */
+    void onAssertionFailed(AssertionError error) {
+        platform.onAssertionFailed(error);
+    }
+
     /** Records a request that failed or was rejected. */
     public void failed(RequestKind kind, Throwable thrown) {
         gateway.meters().requests().record(kind, RequestResult.of(thrown), 0);

@@ -85,6 +85,13 @@ public final class SimulatedPlatform implements Platform {
     }
 
     @Override
+    public void onAssertionFailed(AssertionError error) {
+        if (scheduler.isIsolated() && Thread.currentThread() instanceof SimulatedThread thread) {
+            scheduler.onUncaught(thread, error);
+        }
+    }
+
+    @Override
     public long currentTimeMillis() {
         return process.wallMillis();
     }
