@@ -70,6 +70,7 @@ public final class ShardContext implements ReplicaContext {
     private final List<NodeId> selfOnly;
     private final SiblingThrottle siblingThrottle = new SiblingThrottle();
     private final UpdateFences updateFences = new UpdateFences(this);
+    private final UpdateReservations updateReservations = new UpdateReservations(this);
     private final CoordinatorRoles roles = new CoordinatorRoles(this);
     private final SubtotalClaims subtotalClaims = new SubtotalClaims(this);
     private final SubtotalGrants subtotalGrants = new SubtotalGrants(this);
@@ -134,6 +135,11 @@ public final class ShardContext implements ReplicaContext {
     /** Returns what orders the shard's updates with the puts and deletes of other nodes. */
     public UpdateFences updateFences() {
         return updateFences;
+    }
+
+    /** Returns the keys that are reserved for slow callers of updates. */
+    public UpdateReservations updateReservations() {
+        return updateReservations;
     }
 
     /** Returns what the shard knows about which nodes coordinate updates. */

@@ -42,12 +42,12 @@ public sealed interface Mutation {
 
     /** Returns an update with a trusted context, which sets the expiry. */
     static UpdateMutation update(byte[] value, DotSet context, DotSet read, long expiry) {
-        return new UpdateMutation(value, context, false, read, expiry, false);
+        return new UpdateMutation(value, context, false, read, expiry, false, 0);
     }
 
     /** Returns a conditional delete with a trusted context. */
     static ConditionalDelete deleteIfUnchanged(DotSet context, DotSet read) {
-        return new ConditionalDelete(context, false, read);
+        return new ConditionalDelete(context, false, read, 0);
     }
 
     /** Returns an addition to a counter. An expiry of 0 uses the bucket's setting. */
@@ -65,7 +65,7 @@ public sealed interface Mutation {
         DotSetBuilder read = DotSet.builder();
         values.forEach(value -> read.add(value.dot()));
         DotSet context = values.size() == 1 ? history : DotSet.of(touched.dot());
-        return new TouchMutation(touched.value(), context, false, read.build(), expiry, touched.dot());
+        return new TouchMutation(touched.value(), context, false, read.build(), expiry, touched.dot(), 0);
     }
 
     /** Returns a put with a trusted context, or a delete if the value is null. A delete ignores the expiry. */
@@ -116,6 +116,16 @@ public sealed interface Mutation {
      * @throws UnsupportedOperationException if the write is an add
      */
     Mutation withContext(DotSet other, boolean isUntrusted);
+
+    /** Returns the ticket with which a conditional write reserves its key after a conflict, or 0; see {@code UpdateReservations}. */
+    default long ticket() {
+        return 0;
+    }
+
+    /** Returns the write with the given ticket. An unconditional write ignores it. */
+    default Mutation withTicket(long other) {
+        return this;
+    }
 
     /** Returns the write with each dot set replaced by the function's result. */
     default Mutation withDots(UnaryOperator<DotSet> mapper) {
@@ -236,7 +246,7 @@ public sealed interface Mutation {
      * @param keepsExpiry true if {@code expiry} is the expiry that the caller has read
      */
     record UpdateMutation(
-            byte[] value, DotSet context, boolean untrusted, DotSet read, long expiry, boolean keepsExpiry)
+            byte[] value, DotSet context, boolean untrusted, DotSet read, long expiry, boolean keepsExpiry, long ticket)
             implements Mutation {
         /** Validates the components. */
         public UpdateMutation {
@@ -246,27 +256,35 @@ public sealed interface Mutation {
 
         /** Returns a copy whose expiry counts as read from the key. */
         public UpdateMutation keepingExpiry() {
-            return new UpdateMutation(value, context, untrusted, read, expiry, true);
+            return new UpdateMutation(value, context, untrusted, read, expiry, true, ticket);
         }
 
         @Override
         public UpdateMutation withExpiry(long wallMillis) {
-            return new UpdateMutation(value, context, untrusted, read, wallMillis, keepsExpiry);
+            return new UpdateMutation(value, context, untrusted, read, wallMillis, keepsExpiry, ticket);
         }
 
         @Override
         public UpdateMutation withContext(DotSet other, boolean isUntrusted) {
-            return new UpdateMutation(value, other, isUntrusted, read, expiry, keepsExpiry);
+            return new UpdateMutation(value, other, isUntrusted, read, expiry, keepsExpiry, ticket);
+        }
+
+        @Override
+        public UpdateMutation withTicket(long other) {
+            return other == ticket
+                    ? this
+                    : new UpdateMutation(value, context, untrusted, read, expiry, keepsExpiry, other);
         }
 
         @Override
         public UpdateMutation withDots(UnaryOperator<DotSet> mapper) {
-            return new UpdateMutation(value, mapper.apply(context), untrusted, mapper.apply(read), expiry, keepsExpiry);
+            return new UpdateMutation(
+                    value, mapper.apply(context), untrusted, mapper.apply(read), expiry, keepsExpiry, ticket);
         }
     }
 
     /** A delete on the condition that the key still has the values that were read. */
-    record ConditionalDelete(DotSet context, boolean untrusted, DotSet read) implements Mutation {
+    record ConditionalDelete(DotSet context, boolean untrusted, DotSet read, long ticket) implements Mutation {
         /** Validates the components. */
         public ConditionalDelete {
             requireCondition(context, read);
@@ -274,12 +292,17 @@ public sealed interface Mutation {
 
         @Override
         public ConditionalDelete withContext(DotSet other, boolean isUntrusted) {
-            return new ConditionalDelete(other, isUntrusted, read);
+            return new ConditionalDelete(other, isUntrusted, read, ticket);
+        }
+
+        @Override
+        public ConditionalDelete withTicket(long other) {
+            return other == ticket ? this : new ConditionalDelete(context, untrusted, read, other);
         }
 
         @Override
         public ConditionalDelete withDots(UnaryOperator<DotSet> mapper) {
-            return new ConditionalDelete(mapper.apply(context), untrusted, mapper.apply(read));
+            return new ConditionalDelete(mapper.apply(context), untrusted, mapper.apply(read), ticket);
         }
     }
 
@@ -289,7 +312,8 @@ public sealed interface Mutation {
      *
      * @param touched the dot of the value
      */
-    record TouchMutation(byte[] value, DotSet context, boolean untrusted, DotSet read, long expiry, Dot touched)
+    record TouchMutation(
+            byte[] value, DotSet context, boolean untrusted, DotSet read, long expiry, Dot touched, long ticket)
             implements Mutation {
         /** Validates the components. */
         public TouchMutation {
@@ -300,17 +324,23 @@ public sealed interface Mutation {
 
         @Override
         public TouchMutation withExpiry(long wallMillis) {
-            return new TouchMutation(value, context, untrusted, read, wallMillis, touched);
+            return new TouchMutation(value, context, untrusted, read, wallMillis, touched, ticket);
         }
 
         @Override
         public TouchMutation withContext(DotSet other, boolean isUntrusted) {
-            return new TouchMutation(value, other, isUntrusted, read, expiry, touched);
+            return new TouchMutation(value, other, isUntrusted, read, expiry, touched, ticket);
+        }
+
+        @Override
+        public TouchMutation withTicket(long other) {
+            return other == ticket ? this : new TouchMutation(value, context, untrusted, read, expiry, touched, other);
         }
 
         @Override
         public TouchMutation withDots(UnaryOperator<DotSet> mapper) {
-            return new TouchMutation(value, mapper.apply(context), untrusted, mapper.apply(read), expiry, touched);
+            return new TouchMutation(
+                    value, mapper.apply(context), untrusted, mapper.apply(read), expiry, touched, ticket);
         }
     }
 

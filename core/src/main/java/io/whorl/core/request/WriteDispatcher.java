@@ -11,6 +11,7 @@ import io.whorl.core.coordinate.write.PriorRead;
 import io.whorl.core.coordinate.write.ReplicaPut;
 import io.whorl.core.coordinate.write.UntrustedContext;
 import io.whorl.core.coordinate.write.WriteForwarder;
+import io.whorl.core.coordinate.write.WritePause;
 import io.whorl.core.coordinate.write.ZoneRelay;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
@@ -149,11 +150,7 @@ final class WriteDispatcher {
             return;
         }
         Runnable retry = () -> write(parameters, write, callback);
-        Runnable coordinateLocally = () -> shard.roles().submit(parameters, callback, admitted -> {
-            if (!coordinate(parameters, write, admitted)) {
-                write(parameters, write, admitted);
-            }
-        });
+        Runnable coordinateLocally = () -> awaitTurn(parameters, write, callback);
         WriteForwarder.begin(
                 shard,
                 parameters,
@@ -161,6 +158,28 @@ final class WriteDispatcher {
                 callback,
                 retry,
                 write.needsFirstReplica() && readableReplica(parameters).isPresent() ? coordinateLocally : null);
+    }
+
+    private void awaitTurn(RequestParameters parameters, Mutation write, Callback<WriteResult> callback) {
+        long epoch = shard.epoch();
+        Runnable resume = () -> {
+            if (shard.epoch() != epoch || shard.roles().isResigning()) {
+                write(parameters, write, callback);
+            } else if (preconditions.admits(parameters, callback)) {
+                awaitRole(parameters, write, callback);
+            }
+        };
+        if (!WritePause.beginIfReserved(shard, parameters, write, callback, resume)) {
+            awaitRole(parameters, write, callback);
+        }
+    }
+
+    private void awaitRole(RequestParameters parameters, Mutation write, Callback<WriteResult> callback) {
+        shard.roles().submit(parameters, callback, admitted -> {
+            if (!coordinate(parameters, write, admitted)) {
+                write(parameters, write, admitted);
+            }
+        });
     }
 
     /** Coordinates a write on this node. Returns false, without any effect, if this node has no readable replica. */

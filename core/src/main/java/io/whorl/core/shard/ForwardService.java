@@ -14,6 +14,7 @@ import io.whorl.core.coordinate.write.BatchPut;
 import io.whorl.core.coordinate.write.PriorRead;
 import io.whorl.core.coordinate.write.ReplicaPut;
 import io.whorl.core.coordinate.write.UntrustedContext;
+import io.whorl.core.coordinate.write.WritePause;
 import io.whorl.core.coordinate.write.ZoneRelay;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.CrossZoneMessage.CrossZoneForward;
@@ -144,7 +145,7 @@ final class ForwardService {
             if (write.untrusted()) {
                 UntrustedContext.verify(shard, params, write, resuming(this::coordinate));
             } else if (write.needsFirstReplica() && ordered == null && !isRelayed()) {
-                awaitRole(write);
+                awaitTurn(write);
             } else if (PriorRead.isRequired(shard, params, write)) {
                 relayOrRead(replica, write);
             } else {
@@ -155,6 +156,17 @@ final class ForwardService {
         /** The sender of a relayed write has the role, and keeps it until the write has ended. */
         private boolean isRelayed() {
             return request instanceof CrossZoneForward crossZone && crossZone.relayed();
+        }
+
+        private void awaitTurn(Mutation write) {
+            Runnable resume = () -> withReplica(replica -> {
+                if (mayCoordinate()) {
+                    awaitRole(write);
+                }
+            });
+            if (!WritePause.beginIfReserved(shard, params, write, this, resume)) {
+                awaitRole(write);
+            }
         }
 
         private void awaitRole(Mutation write) {

@@ -95,6 +95,26 @@ class HotLimitTest {
         });
     }
 
+    @ParameterizedTest(name = "node {0} is distant")
+    @ValueSource(ints = {0, 1, 2})
+    void a_distant_instance_gets_tokens_while_near_ones_keep_taking_them(int distant) {
+        run(() -> {
+            cluster.network().conditions().delay = 0;
+            limit(0).forceAddTokens(CALLS);
+            long nanos = Duration.ofMillis(150).toNanos();
+            cluster.network().slow(List.of(cluster.hosts().get(distant)), cluster.hosts(), nanos);
+            cluster.network().slow(cluster.hosts(), List.of(cluster.hosts().get(distant)), nanos);
+            for (int i = 0; i < CALLS; i++) {
+                startCall(i % 3);
+                world.sleep(Duration.ofMillis(40));
+            }
+            awaitCalls();
+
+            assertThat(failures).isEmpty();
+            assertThat(limit(0).getAvailableTokens()).isEqualTo(TOKENS);
+        });
+    }
+
     @Test
     void interrupted_calls_and_those_that_share_their_writes_report_true_outcomes() {
         run(() -> {

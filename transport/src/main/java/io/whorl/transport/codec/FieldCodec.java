@@ -142,7 +142,10 @@ public final class FieldCodec {
         if (write instanceof AddMutation add) {
             out.setKeepsExpiry(add.keepsExpiry()).setReturnsTotal(add.returnsTotal());
         }
-        return out.setUntrusted(write.untrusted()).setAdd(write.adds()).build();
+        return out.setUntrusted(write.untrusted())
+                .setAdd(write.adds())
+                .setTicket(write.ticket())
+                .build();
     }
 
     static Mutation write(boolean present, Wire.Write wire) {
@@ -160,8 +163,10 @@ public final class FieldCodec {
         DotSet context = wire.hasContext() ? dots(wire.getContext()) : null;
         DotSet read = wire.hasRead() ? dots(wire.getRead()) : null;
         return wire.hasTouched()
-                ? new TouchMutation(value, context, wire.getUntrusted(), read, wire.getExpiry(), touched(wire))
-                : write(value, context, wire.getExpiry(), read, wire.getUntrusted());
+                ? new TouchMutation(
+                        value, context, wire.getUntrusted(), read, wire.getExpiry(), touched(wire), wire.getTicket())
+                : write(value, context, wire.getExpiry(), read, wire.getUntrusted())
+                        .withTicket(wire.getTicket());
     }
 
     /** Returns the write that is neither an addition nor a touch. An absent field is null. */
@@ -174,8 +179,8 @@ public final class FieldCodec {
         }
         require(context != null, "context");
         return value == null
-                ? new ConditionalDelete(context, untrusted, read)
-                : new UpdateMutation(value, context, untrusted, read, expiry, false);
+                ? new ConditionalDelete(context, untrusted, read, 0)
+                : new UpdateMutation(value, context, untrusted, read, expiry, false, 0);
     }
 
     private static Dot touched(Wire.Write wire) {

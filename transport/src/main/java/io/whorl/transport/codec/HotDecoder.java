@@ -440,6 +440,7 @@ public final class HotDecoder {
         long expiry = 0;
         DotSet read = null;
         boolean untrusted = false;
+        long ticket = 0;
         while (position < end) {
             switch (tag()) {
                 case 1 * HotEncoder.FIELD + HotEncoder.LENGTH_DELIMITED -> value = byteString();
@@ -447,10 +448,11 @@ public final class HotDecoder {
                 case 3 * HotEncoder.FIELD + HotEncoder.VARINT -> expiry = FieldCodec.nonNegative(varint(), "an expiry");
                 case 4 * HotEncoder.FIELD + HotEncoder.LENGTH_DELIMITED -> read = dots();
                 case 6 * HotEncoder.FIELD + HotEncoder.VARINT -> untrusted = varint() != 0;
+                case 10 * HotEncoder.FIELD + HotEncoder.VARINT -> ticket = varint();
                 default -> throw FallBackException.INSTANCE;
             }
         }
-        return FieldCodec.write(value, context, expiry, read, untrusted);
+        return FieldCodec.write(value, context, expiry, read, untrusted).withTicket(ticket);
     }
 
     private byte[] byteString() {

@@ -241,7 +241,8 @@ final class HotEncoder {
                 + (write.context() == null ? 0 : dotsSize(write.context()))
                 + varintSize(write.expiry())
                 + (write.read() == null ? 0 : dotsSize(write.read()))
-                + flagSize(write.untrusted());
+                + flagSize(write.untrusted())
+                + varintSize(write.ticket());
     }
 
     /** Writes a put or a delete. Its value is an optional field, so an empty value is written too. */
@@ -257,6 +258,7 @@ final class HotEncoder {
             dots(out, 4, write.read());
         }
         varint(out, 6, write.untrusted() ? 1 : 0);
+        varint(out, 10, write.ticket());
     }
 
     private static void forwardDone(ByteWriter out, ForwardDone m) {

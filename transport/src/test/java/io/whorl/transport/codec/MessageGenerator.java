@@ -577,13 +577,13 @@ public final class MessageGenerator {
             return flag() ? add.returningTotal() : add;
         }
         if (upTo(9) == 0) {
-            return new TouchMutation(bytes(), dots(), flag(), dots(), positive(), dot());
+            return new TouchMutation(bytes(), dots(), flag(), dots(), positive(), dot(), positive());
         }
         long expiry = flag() ? 0 : positive();
         if (flag()) {
             return flag()
-                    ? new ConditionalDelete(dots(), flag(), dots())
-                    : new UpdateMutation(bytes(), dots(), flag(), dots(), expiry, false);
+                    ? new ConditionalDelete(dots(), flag(), dots(), positive())
+                    : new UpdateMutation(bytes(), dots(), flag(), dots(), expiry, false, flag() ? 0 : positive());
         }
         Mutation write = flag() ? Mutation.delete() : Mutation.put(bytes(), expiry);
         return flag() ? write : write.withContext(dots(), flag());

@@ -19,6 +19,7 @@ import io.whorl.core.version.DotSet;
  * @param expiry a time to live in milliseconds, because the client's clock is meaningless on the member, unless it is a
  *     {@linkplain Mutation#hasStoredExpiry stored expiry}
  * @param untrusted ignored, because a member trusts no context from a client
+ * @param ticket see {@link Mutation#ticket}; older releases ignore it
  */
 public record WireMutation(
         byte[] value,
@@ -29,7 +30,8 @@ public record WireMutation(
         boolean adds,
         Dot touched,
         boolean keepsExpiry,
-        boolean returnsTotal) {
+        boolean returnsTotal,
+        long ticket) {
 
     /**
      * Returns the wire form of a write.
@@ -47,7 +49,8 @@ public record WireMutation(
                 write.adds(),
                 write instanceof TouchMutation touch ? touch.touched() : null,
                 write instanceof AddMutation add ? add.keepsExpiry() : write.hasStoredExpiry(),
-                write instanceof AddMutation add && add.returnsTotal());
+                write instanceof AddMutation add && add.returnsTotal(),
+                write.ticket());
     }
 
     /**
@@ -60,11 +63,11 @@ public record WireMutation(
         if (adds) {
             return new AddMutation(value, expiryTime, keepsExpiry, returnsTotal);
         } else if (isTouch()) {
-            return new TouchMutation(value, context, true, read, expiryTime, touched);
+            return new TouchMutation(value, context, true, read, expiryTime, touched, ticket);
         } else if (read != null) {
             return isDelete()
-                    ? new ConditionalDelete(context, true, read)
-                    : new UpdateMutation(value, context, true, read, expiryTime, keepsExpiry);
+                    ? new ConditionalDelete(context, true, read, ticket)
+                    : new UpdateMutation(value, context, true, read, expiryTime, keepsExpiry, ticket);
         }
         return isDelete()
                 ? new DeleteMutation(context, context != null)

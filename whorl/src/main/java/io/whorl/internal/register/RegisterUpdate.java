@@ -5,17 +5,24 @@ import io.whorl.api.DurationText;
 import io.whorl.api.Held;
 import io.whorl.api.Outcome;
 import io.whorl.api.ReplicasFailedException;
+import io.whorl.api.RequestTimedOutException;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.register.GetPurpose;
 import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterReservations;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.request.Gateway;
+import io.whorl.core.transaction.RegisterAddress;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.ReservationRenewer;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;
 import io.whorl.internal.update.KeyUpdate;
 import io.whorl.internal.update.UpdateStep;
 import io.whorl.internal.update.UpdateStep.ReturnStep;
 import io.whorl.internal.update.UpdateStep.SendStep;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -24,7 +31,8 @@ import java.util.function.Function;
  * One update of a register: read, apply the function, compare-and-set, and retry with the value that won.
  *
  * <p>Updates of one register on a node or client take turns in {@code UpdateQueues}, so only different processes
- * conflict.
+ * conflict. An update that keeps losing reserves the register, as a transaction does. The reservation is not renewed
+ * while the function runs, so a function that hangs delays the others for one lease at most.
  *
  * <p>With a token, all writes of all attempts have the token's id, and each is conditional on a version up to which the
  * operation is known not to have been applied. So at most one of them succeeds. If the register has changed since the
@@ -33,6 +41,9 @@ import java.util.function.Function;
  * @param <R> the result of the update
  */
 final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
+    /** Losing for a shorter time costs less than reserving the register. */
+    private static final long MIN_CONTENTION_NANOS = 200_000_000L;
+
     private final RegisterOps<K, V> ops;
     private final Platform platform;
     private final K key;
@@ -42,6 +53,10 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
     private final BiFunction<RuntimeException, RegisterOperation, RuntimeException> toFailure;
     private final long deadline;
     private UpdateTurn turn;
+    private long begunAt;
+
+    /** Null until the update reserves the register. */
+    private ReservationRenewer reservation;
 
     /** The state of the register in the last response. */
     private Optional<Held<V>> current = Optional.empty();
@@ -95,7 +110,8 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
             current = ops.toHeld(request, result);
             return request == inquiry ? Optional.of(read) : Optional.empty();
         }
-        if (request == read) {
+        boolean isRead = request.type() == RegisterOperationType.GET && request != inquiry;
+        if (isRead) {
             inquiry = ops.earlierAttemptRequest(key, result.version()).orElse(null);
             if (inquiry != null) {
                 return Optional.of(inquiry);
@@ -103,15 +119,42 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
         }
         LockOwnership.requireNoLock(ops.bucket(), result.value());
         current = ops.toHeld(request, result);
-        contended |= request != read && request != inquiry;
+        if (!isRead && request != inquiry) {
+            contended = true;
+            long lostNanos = platform.nanoTime() - begunAt;
+            if (isWorthReserving(lostNanos)) {
+                return Optional.of(reserve(lostNanos));
+            }
+        }
+        if (reservation != null) {
+            reservation.renewFor(0);
+        }
         return turn.callFunction(() -> callFunction(result.value()));
+    }
+
+    /** Reserving takes another round trip, for which an update near its deadline has no time. */
+    private boolean isWorthReserving(long lostNanos) {
+        return lostNanos >= MIN_CONTENTION_NANOS
+                && functionNanos < RegisterReservations.LEASE_NANOS
+                && (reservation != null || lostNanos < deadline - platform.nanoTime());
+    }
+
+    /** Returns a get that is answered once the older callers have written. */
+    private RegisterOperation reserve(long ageNanos) {
+        if (reservation == null) {
+            reservation = ReservationRenewer.open(ops.requests(), ageNanos);
+            reservation.add(Map.of(RegisterAddress.of(ops.bucket().number(), read.key()), ops.bucket()));
+        }
+        reservation.renewFor(deadline - platform.nanoTime());
+        // A writer of an older release would hold back this update's own write, so it reserves for only 1 ms.
+        return reservation.get(read.key(), GetPurpose.RESERVE_TO_CHANGE.code() + 1);
     }
 
     private Optional<RegisterOperation> callFunction(byte[] stored) {
         long startedAt = platform.nanoTime();
         Optional<RegisterOperation> change = edit.change(current, stored);
         functionNanos = platform.nanoTime() - startedAt;
-        return change;
+        return reservation == null ? change : change.map(write -> write.withPriority(reservation.priority()));
     }
 
     /** Returns the exception for a retried update that has no value to return. */
@@ -134,7 +177,15 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
     @Override
     public UpdateStep<R> begin(UpdateTurn granted) {
         turn = granted;
+        begunAt = platform.nanoTime();
         return new RegisterStep(read);
+    }
+
+    @Override
+    public void end() {
+        if (reservation != null) {
+            reservation.close();
+        }
     }
 
     /** Sends one request. A failure is not retried. */
@@ -171,6 +222,15 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
 
         @Override
         public UpdateStep<R> onFailure(RuntimeException failure) {
+            boolean isReserving = request.type() == RegisterOperationType.GET && request.priority() != 0;
+            if (isReserving && failure instanceof RequestTimedOutException) {
+                throw new ReplicasFailedException(
+                        Outcome.NOT_APPLIED,
+                        0,
+                        1,
+                        "update: nothing was put, because its turn did not come before the deadline. Either older callers"
+                                + " have reserved the register, or its replicas do not respond. Retry, or raise the timeout");
+            }
             throw toFailure.apply(failure, request);
         }
     }

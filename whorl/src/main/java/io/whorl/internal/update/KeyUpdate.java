@@ -15,4 +15,7 @@ public interface KeyUpdate<R> {
 
     /** Returns the first step, once the turn is granted or the deadline has passed. */
     UpdateStep<R> begin(UpdateTurn turn);
+
+    /** Releases what the update holds, once it has returned or failed. */
+    default void end() {}
 }

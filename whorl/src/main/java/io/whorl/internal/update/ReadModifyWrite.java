@@ -205,7 +205,7 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
         }
         requireTimeForRetry();
         retryPolicy.onWriteSent();
-        return new KeyWriteStep(seen, write.get());
+        return new KeyWriteStep(seen, write.get().withTicket(retryPolicy.ticket(view.requests())));
     }
 
     /** Writes the key, on the condition that it has not changed since it was read. */

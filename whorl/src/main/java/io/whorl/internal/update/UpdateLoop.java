@@ -56,6 +56,7 @@ public record UpdateLoop<R>(RequestDispatcher requests, KeyUpdate<R> update) imp
                 }
             }
         } finally {
+            update.end();
             turn.end();
         }
     }
@@ -168,6 +169,7 @@ public record UpdateLoop<R>(RequestDispatcher requests, KeyUpdate<R> update) imp
         /** Lets the next queued update start. */
         private void release() {
             if (released.compareAndSet(false, true)) {
+                update.end();
                 requests.memory().release(MemoryAccount.REQUEST_BYTES);
                 requests.leave();
             }

@@ -4,6 +4,7 @@ import io.whorl.api.Outcome;
 import io.whorl.api.WhorlException;
 import io.whorl.core.congestion.Backoff;
 import io.whorl.core.coordinate.UpdateFences;
+import io.whorl.core.coordinate.UpdateReservations;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.TransientFailures;
@@ -15,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>If a write was not applied for a transient reason, the update retries with exponential backoff, so that callers do
  * not keep an overloaded cluster overloaded. If the key had changed, it retries immediately, because another update
- * succeeded and the system is making progress.
+ * succeeded and the system is making progress. An update that keeps losing asks for its turn with a {@link #ticket}.
  *
  * <p>The first call of the application's function does not count toward the timeout. Even a function that is slower
  * than the timeout therefore gets its result written, unless another caller changes the key in the meantime.
@@ -25,16 +26,32 @@ final class UpdateRetryPolicy {
 
     /**
      * Another write is attempted only if the remaining time exceeds the slowest write so far by this factor, so that it
-     * does not end with an unknown outcome.
+     * does not end with an unknown outcome. That margin is limited to a third of the timeout, or to the last write if that took
+     * longer, so that one wait for a handover or a reservation does not end the update.
      */
     private static final int SAFETY_FACTOR = 3;
 
+    /** Losing for a shorter time costs less than making the other callers wait. */
+    private static final long MIN_CONTENTION_NANOS = 100_000_000L;
+
+    /** Allows for jitter where attempts are short. */
+    private static final long LEASE_MARGIN_NANOS = 20_000_000L;
+
     private final Platform platform;
+    private final long timeoutNanos;
     private long deadline;
     private long backoffNanos = BACKOFF.minNanos();
     private boolean called;
     private long sentAt;
     private long slowestWriteNanos;
+    private long lastWriteNanos;
+    private long attemptStartedAt;
+
+    /** The total time of the attempts that have conflicted. */
+    private long lostNanos;
+
+    private long fastestAttemptNanos = Long.MAX_VALUE;
+    private long ticket;
 
     /** The last delay of {@link #onSiblings}; 0 unless the previous read found siblings. */
     private long siblingDelayNanos;
@@ -43,6 +60,7 @@ final class UpdateRetryPolicy {
 
     UpdateRetryPolicy(Platform platform, long nanos) {
         this.platform = platform;
+        this.timeoutNanos = nanos;
         this.deadline = platform.nanoTime() + nanos;
     }
 
@@ -65,6 +83,7 @@ final class UpdateRetryPolicy {
 
     /** Records that the application's function, called at this {@link Platform#nanoTime}, has returned. */
     void onFunctionReturned(long calledAt) {
+        attemptStartedAt = calledAt;
         if (!called) {
             called = true;
             deadline += platform.nanoTime() - calledAt;
@@ -78,12 +97,30 @@ final class UpdateRetryPolicy {
 
     /** Records that the write was not applied because the key had changed. */
     void onConflict() {
-        slowestWriteNanos = Math.max(slowestWriteNanos, platform.nanoTime() - sentAt);
+        lastWriteNanos = platform.nanoTime() - sentAt;
+        slowestWriteNanos = Math.max(slowestWriteNanos, lastWriteNanos);
+        long attemptNanos = platform.nanoTime() - attemptStartedAt;
+        lostNanos += attemptNanos;
+        fastestAttemptNanos = Math.min(fastestAttemptNanos, attemptNanos);
+    }
+
+    /** Returns the ticket for the next write, or 0 if the update needs no {@link UpdateReservations} or is too slow for them. */
+    long ticket(RequestDispatcher requests) {
+        if (ticket == 0
+                && lostNanos >= MIN_CONTENTION_NANOS
+                && fastestAttemptNanos < UpdateReservations.MAX_LEASE_NANOS) {
+            ticket = UpdateReservations.ticket(
+                    requests.node().clusterMillis() - TimeUnit.NANOSECONDS.toMillis(lostNanos),
+                    platform.random().nextLong(),
+                    SAFETY_FACTOR * fastestAttemptNanos + LEASE_MARGIN_NANOS);
+        }
+        return ticket;
     }
 
     /** Returns true if there is enough time to send another write now. */
     boolean hasTimeForWrite() {
-        return deadline - platform.nanoTime() > SAFETY_FACTOR * slowestWriteNanos;
+        long maxMarginNanos = Math.max(timeoutNanos / SAFETY_FACTOR, lastWriteNanos);
+        return deadline - platform.nanoTime() > Math.min(SAFETY_FACTOR * slowestWriteNanos, maxMarginNanos);
     }
 
     /** Returns true if the update should retry after this failure, once {@link #nextBackoff} has passed. */

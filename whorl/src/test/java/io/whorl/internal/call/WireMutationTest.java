@@ -33,7 +33,9 @@ class WireMutationTest {
                 Mutation.update(VALUE, CONTEXT, READ, EXPIRY),
                 Mutation.update(VALUE, CONTEXT, READ, EXPIRY).keepingExpiry(),
                 Mutation.deleteIfUnchanged(CONTEXT, READ),
-                new TouchMutation(VALUE, CONTEXT, false, READ, EXPIRY, DOT),
+                new TouchMutation(VALUE, CONTEXT, false, READ, EXPIRY, DOT, 5),
+                Mutation.update(VALUE, CONTEXT, READ, EXPIRY).withTicket(5),
+                Mutation.deleteIfUnchanged(CONTEXT, READ).withTicket(5),
                 Mutation.addition(7, EXPIRY).keepingExpiry(),
                 Mutation.addition(7, 0).returningTotal());
     }

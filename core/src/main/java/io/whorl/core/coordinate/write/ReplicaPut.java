@@ -226,6 +226,7 @@ public final class ReplicaPut extends WriteStep {
         if (conflict.isPresent()) {
             onConflict(conflict.get());
         } else if (written.isPresent()) {
+            shard.updateReservations().onWritten(params, write);
             onWritten(written.get());
         } else if (fence != null) {
             // The caller retries after a pause.
@@ -242,6 +243,7 @@ public final class ReplicaPut extends WriteStep {
             // The caller has read the value from a fallback node, and retries after a pause.
             replication.reject(RequestFailures.rejected(params.writeQuorum(shard), "the touch", 1, VALUE_MISSING));
         } else {
+            shard.updateReservations().onConflict(params, write);
             replication.completeUnwritten(current);
         }
     }

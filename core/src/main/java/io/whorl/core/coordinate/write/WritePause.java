@@ -6,17 +6,24 @@ import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.UpdateFences;
+import io.whorl.core.coordinate.UpdateReservations;
 import io.whorl.core.coordinate.WaitingRequest;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Mutation;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
  * Holds up a write until a concurrent put or delete has taken its second step, or a claim is granted. That may never happen,
- * so the write continues in any case after {@link UpdateFences#MAX_FENCE_NANOS}, or after half of its remaining time.
+ * so the write continues in any case after {@link UpdateFences#MAX_FENCE_NANOS}, or after half of its remaining time. It also
+ * holds up the writes that wait for {@link UpdateReservations}.
  */
-final class WritePause implements WaitingRequest {
+public final class WritePause implements WaitingRequest {
+    /** A write that has waited usually conflicts, and its caller retries only if three times as much time is left. */
+    private static final int RESERVATION_TIME_DIVISOR = 5;
+
     private final ShardContext shard;
     private final BooleanSupplier mustWait;
     private final Outcome outcome;
@@ -52,8 +59,24 @@ final class WritePause implements WaitingRequest {
         }
         WritePause pause = new WritePause(shard, mustWait, outcome, callback, resume);
         long maxNanos = Math.min(UpdateFences.MAX_FENCE_NANOS, params.remainingNanos(shard) / 2);
-        pause.completion.register(pause, shard.now() + maxNanos, pause::end);
-        pause.pollLater();
+        pause.start(maxNanos);
+    }
+
+    /** Returns true if the key is reserved for another caller, and then runs {@code resume} later. */
+    public static boolean beginIfReserved(
+            ShardContext shard, RequestParameters params, Mutation write, Callback<?> callback, Runnable resume) {
+        Optional<BooleanSupplier> mustWait = shard.updateReservations().waitCondition(params, write);
+        if (mustWait.isPresent()) {
+            long maxNanos = Math.min(
+                    UpdateReservations.MAX_LEASE_NANOS, params.remainingNanos(shard) / RESERVATION_TIME_DIVISOR);
+            new WritePause(shard, mustWait.get(), Outcome.NOT_APPLIED, callback, resume).start(maxNanos);
+        }
+        return mustWait.isPresent();
+    }
+
+    private void start(long maxNanos) {
+        completion.register(this, shard.now() + maxNanos, this::end);
+        pollLater();
     }
 
     private void pollLater() {
