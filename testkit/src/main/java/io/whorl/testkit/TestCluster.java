@@ -466,14 +466,18 @@ public class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Limits the bandwidth between two nodes. Messages wait for their turn, and none is lost. Those that are waiting at
-     * {@link #heal} keep their delay.
+     * Limits the bandwidth between two nodes. Messages wait for their turn, and none is lost. {@link #heal} delivers those
+     * that are waiting.
      *
      * @param bytesPerSecond the bandwidth of each direction
-     * @throws IllegalArgumentException if the bandwidth is not positive
+     * @throws IllegalArgumentException if the nodes are the same, or the bandwidth is not positive
      * @throws UnsupportedOperationException if the cluster runs over TCP
      */
     public void limit(int first, int second, long bytesPerSecond) {
+        if (first == second) {
+            throw new IllegalArgumentException("a link connects two different nodes, but both were " + first);
+        }
+
         limit(nodeAt(first), nodeAt(second), new Bottleneck(bytesPerSecond));
         limit(nodeAt(second), nodeAt(first), new Bottleneck(bytesPerSecond));
     }

@@ -83,6 +83,24 @@ class PauseAndLimitTest {
     }
 
     @Test
+    void healing_releases_what_a_limit_has_queued() {
+        cluster.limit(0, 2, 1_000);
+        assertLastNodeDoesNotAcknowledge();
+        cluster.heal();
+
+        photos(0).with(WriteOptions.quorum(3).strict()).put("small", new byte[1]);
+
+        assertThat(photos(2).with(ReadOptions.quorum(1)).get("small")).isPresent();
+    }
+
+    @Test
+    void rejects_a_link_of_a_node_to_itself() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> cluster.limit(1, 1, 1_000))
+                .withMessage("a link connects two different nodes, but both were 1");
+    }
+
+    @Test
     void rejects_a_bandwidth_of_zero() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> cluster.limit(0, 1, 0))

@@ -17,6 +17,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntToLongFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * An in-memory network that connects the {@link InProcessTransport}s of one test. Networks are independent of each
@@ -131,7 +132,19 @@ public final class InProcessNetwork implements AutoCloseable {
     /** Removes all faults from the link from one address to the other. */
     public void heal(Address from, Address to) {
         faults.remove(new Route(from, to));
-        limits.remove(new Route(from, to));
+        liftLimit(new Route(from, to));
+    }
+
+    /** The queue of a narrow link may need minutes, so it is delivered at once. */
+    private void liftLimit(Route route) {
+        if (limits.remove(route) == null) {
+            return;
+        }
+        List<MemoryPipe> ends;
+        synchronized (this) {
+            ends = pipes.stream().flatMap(pipe -> Stream.of(pipe, pipe.other())).toList();
+        }
+        ends.stream().filter(end -> end.connects(route.from, route.to)).forEach(MemoryPipe::flush);
     }
 
     /** Removes all faults from the link in both directions. */
@@ -143,7 +156,7 @@ public final class InProcessNetwork implements AutoCloseable {
     /** Removes all faults from all links. */
     public void healAll() {
         faults.clear();
-        limits.clear();
+        limits.keySet().forEach(this::liftLimit);
     }
 
     /**

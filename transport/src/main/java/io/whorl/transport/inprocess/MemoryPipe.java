@@ -22,6 +22,8 @@ final class MemoryPipe implements Pipe {
     private final Deque<Runnable> delayed = new ArrayDeque<>();
 
     private long lastDue;
+    /** Counts the calls of {@link #flush}, each of which voids the earlier timers. */
+    private long flushes;
 
     /** Creates both ends: this one and {@link #other}. */
     MemoryPipe(InProcessNetwork network, MemoryCarrier local, MemoryCarrier remote) {
@@ -129,10 +131,20 @@ final class MemoryPipe implements Pipe {
         }
         lastDue = due;
         delayed.addLast(delivery);
-        network.schedule(this::deliverNext, due - now);
+        long flushesBefore = flushes;
+        network.schedule(() -> deliverNext(flushesBefore), due - now);
     }
 
-    private synchronized void deliverNext() {
-        remote.execute(delayed.removeFirst());
+    private synchronized void deliverNext(long flushesBefore) {
+        if (flushesBefore == flushes) {
+            remote.execute(delayed.removeFirst());
+        }
+    }
+
+    /** Delivers at once what this end has delayed. */
+    synchronized void flush() {
+        flushes++;
+        delayed.forEach(remote::execute);
+        delayed.clear();
     }
 }
