@@ -313,6 +313,25 @@ public final class PeerMonitor {
         return watched != null && watched.isSlow(lane.nanoTime()) && prober.distanceNanos(peer) == 0;
     }
 
+    /**
+     * Returns true if there are several peers, and none answers within the time of a silence. The fault is then probably this
+     * node's. The peers are probed in that case, so that the verdict ends although callers stay away.
+     */
+    public boolean checkCutOff() {
+        Collection<WatchedPeer> all = peers.get().values();
+        boolean isCutOff = all.size() > 1
+                && all.stream()
+                        .allMatch(peer -> peer.isSilent()
+                                || peer.roundTripNanos() > SILENCE_NANOS + prober.distanceNanos(peer.id()));
+        if (isCutOff) {
+            lane.execute(() -> {
+                all.stream().filter(peer -> !peer.isProbed()).forEach(peer -> probe(peer, lane.nanoTime()));
+                scheduleTick();
+            });
+        }
+        return isCutOff;
+    }
+
     /** Returns for how long the peer has been {@linkplain #isSlow slow}, or 0 if it is not. */
     public long slowNanos(NodeId peer) {
         WatchedPeer watched = peers.get().get(peer);

@@ -272,7 +272,7 @@ final class WatchedPeer {
 
     boolean isSlow(long now) {
         Setback latest = setback;
-        return isSlow && lateProbes > 0 && latest != null && latest.isActive(now);
+        return isSlow && lateProbes > 0 && (isProbed() || (latest != null && latest.isActive(now)));
     }
 
     boolean isOverdue() {
@@ -280,7 +280,14 @@ final class WatchedPeer {
     }
 
     boolean isSilent() {
-        return isOverdue && ((!wasActive && isSilent) || probeWaitedNanos >= MAX_UNANSWERED_NANOS + roundTripNanos);
+        return isOverdue && ((!wasActive && isSilent) || isUnanswering());
+    }
+
+    /** The round trip of a slow peer is no excuse, because the queue of a saturated link keeps lengthening it. */
+    private boolean isUnanswering() {
+        return isSlow
+                ? Math.max(probeWaitedNanos, lastSampleNanos) >= MAX_UNANSWERED_NANOS
+                : probeWaitedNanos >= MAX_UNANSWERED_NANOS + roundTripNanos;
     }
 
     long silenceNanos() {

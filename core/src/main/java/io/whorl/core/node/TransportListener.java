@@ -50,6 +50,9 @@ final class TransportListener implements Transport.Sink {
      */
     private static final int MAX_QUEUED_CLUSTER_MESSAGES = 4_096;
 
+    /** More than a busy client attributes to its own load, and less than makes a member silent. */
+    private static final long DEMOTED_PROBE_NANOS = 250_000_000L;
+
     private final NodeContext context;
     private final ConnectionTable connections;
     private final Outbox outbox;
@@ -148,8 +151,15 @@ final class TransportListener implements Transport.Sink {
         }
     }
 
+    /** A node that is demoted or cut off answers late, so that clients avoid it although their own links to it are good. */
     private void answerProbe(Transport.ClientSession client, ClientMessage.Call probe) {
-        client.respond(new Envelope(0, context.epoch(), new ClientMessage.CallResponse(probe.request(), probe.body())));
+        Envelope answer =
+                new Envelope(0, context.epoch(), new ClientMessage.CallResponse(probe.request(), probe.body()));
+        if (outbox.isDemoted(context.id()) || outbox.monitor().checkCutOff()) {
+            context.ports().cluster().schedule(DEMOTED_PROBE_NANOS, () -> client.respond(answer));
+        } else {
+            client.respond(answer);
+        }
     }
 
     private boolean needsEstimate(boolean statesDeadline) {
