@@ -26,7 +26,8 @@ import java.util.Optional;
  *     member, that is all of them
  * @param sinceExchange the time since the last anti-entropy message from the member; empty if there has been none since
  *     this node started. Replicas that are in sync and receive no writes exchange no messages
- * @param streams the replicas that this node is streaming from the member
+ * @param streams the replicas that this node is streaming from the member * @param sickness why this node's requests avoid the member although it is connected; empty if they do not
+ *
  */
 public record MemberStatus(
         String nodeId,
@@ -44,7 +45,46 @@ public record MemberStatus(
         Lag behind,
         Lag ahead,
         Optional<Duration> sinceExchange,
-        List<StreamStatus> streams) {
+        List<StreamStatus> streams,
+        Optional<String> sickness) {
+
+    /** Creates the status of a member that is not sick. */
+    public MemberStatus(
+            String nodeId,
+            String address,
+            String zone,
+            int weight,
+            Standing standing,
+            boolean local,
+            boolean connected,
+            Liveness liveness,
+            boolean direct,
+            Optional<Instant> since,
+            Optional<Duration> roundTrip,
+            HintsHeld hints,
+            Lag behind,
+            Lag ahead,
+            Optional<Duration> sinceExchange,
+            List<StreamStatus> streams) {
+        this(
+                nodeId,
+                address,
+                zone,
+                weight,
+                standing,
+                local,
+                connected,
+                liveness,
+                direct,
+                since,
+                roundTrip,
+                hints,
+                behind,
+                ahead,
+                sinceExchange,
+                streams,
+                Optional.empty());
+    }
 
     /** Rejects null components and copies the list. */
     public MemberStatus {
@@ -59,6 +99,7 @@ public record MemberStatus(
         Objects.requireNonNull(behind, "behind");
         Objects.requireNonNull(ahead, "ahead");
         Objects.requireNonNull(sinceExchange, "sinceExchange");
+        Objects.requireNonNull(sickness, "sickness");
         streams = List.copyOf(streams);
     }
 
@@ -74,6 +115,7 @@ public record MemberStatus(
         line.append(": ").append(liveness);
         since.ifPresent(instant -> line.append(" since ").append(instant));
         line.append(connected ? "" : ", not connected");
+        sickness.ifPresent(symptom -> line.append(", sick: ").append(symptom));
         if (!direct && liveness == Liveness.ALIVE) {
             line.append(", does not respond to this node");
         }

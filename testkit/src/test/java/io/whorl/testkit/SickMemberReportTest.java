@@ -23,8 +23,9 @@ class SickMemberReportTest {
 
             await().untilAsserted(() -> {
                 carts.put("alice", "book");
-                assertThat(SickMembers.describe(node.status(), node.metrics()))
+                assertThat(SickMembers.describe(node.status()))
                         .contains(cluster.node(2).address() + " answers far more slowly than the other members.");
+                assertThat(node.status().lines()).anyMatch(line -> line.contains(", sick: answers far more slowly"));
             });
 
             cluster.heal();

@@ -68,7 +68,7 @@ final class SickCluster implements AutoCloseable {
 
     /** Returns true if the status of this JVM's member names the process as sick. */
     boolean isNamed(int index) {
-        return SickMembers.describe(member().status(), member().metrics()).stream()
+        return SickMembers.describe(member().status()).stream()
                 .anyMatch(sentence -> sentence.startsWith(addresses.get(index) + " "));
     }
 

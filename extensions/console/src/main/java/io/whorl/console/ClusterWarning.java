@@ -51,8 +51,7 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
         for (NodeStatus status : statuses) {
             addDataProblems(status, warnings);
             addNodeProblems(status, warnings);
-            Optional.ofNullable(metrics.get(status.nodeId())).stream()
-                    .flatMap(snapshot -> SickMembers.describe(status, snapshot).stream())
+            SickMembers.describe(status)
                     .forEach(problem -> warnings.add(new ClusterWarning(false, problem, SickMembers.REMEDY)));
             Optional.ofNullable(metrics.get(status.nodeId()))
                     .map(snapshot -> snapshot.gauges().get("certificate_days_left"))

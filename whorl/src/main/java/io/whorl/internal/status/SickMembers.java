@@ -1,17 +1,14 @@
 package io.whorl.internal.status;
 
-import io.whorl.api.MemberStatus;
-import io.whorl.api.Metrics;
 import io.whorl.api.NodeStatus;
 import io.whorl.core.liveness.SickPeer;
 import io.whorl.core.liveness.SickPeer.Symptom;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Carries a node's verdicts on sick members in its gauges, named {@code member_ID_SYMPTOM_millis}, and words them. */
+/** Words a node's verdicts on sick members for its status, and for its gauges {@code member_ID_SYMPTOM_millis}. */
 public final class SickMembers {
 
     /** What an operator should do about a sick member. */
@@ -35,19 +32,13 @@ public final class SickMembers {
      * Returns a sentence for each member that a node finds sick. All nodes describe the same symptom in the same words, so the
      * caller can remove duplicates.
      */
-    public static List<String> describe(NodeStatus observer, Metrics metrics) {
-        List<String> sentences = new ArrayList<>();
-        for (MemberStatus member : observer.members()) {
-            for (Symptom symptom : Symptom.values()) {
-                if (metrics.gauges().containsKey(gaugeName(member.nodeId(), symptom))) {
-                    sentences.add(member.address() + " " + describe(symptom) + ".");
-                }
-            }
-        }
-        return sentences;
+    public static List<String> describe(NodeStatus observer) {
+        return observer.members().stream()
+                .flatMap(member -> member.sickness().map(symptom -> member.address() + " " + symptom + ".").stream())
+                .toList();
     }
 
-    private static String describe(Symptom symptom) {
+    static String describe(Symptom symptom) {
         return switch (symptom) {
             case SILENT -> "is connected, but answers no request";
             case PAUSED -> "has just paused for 0.7 s or more";

@@ -151,7 +151,11 @@ record StatusAssembler(
                                 status.replica().partition(),
                                 status.streamedKeys(),
                                 status.streamedBytes()))
-                        .toList());
+                        .toList(),
+                node.peers().sickPeers().stream()
+                        .filter(sick -> sick.id().equals(id))
+                        .map(sick -> SickMembers.describe(sick.symptom()))
+                        .findAny());
     }
 
     private static List<MoveStatus> moves(ClusterState state, Collection<LaneStatus> reports) {

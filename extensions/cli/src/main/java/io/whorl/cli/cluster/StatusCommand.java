@@ -114,7 +114,7 @@ public final class StatusCommand extends ClusterCommand {
         summary.lines().forEach(line -> print(line, null));
         reports.stream()
                 .flatMap(report -> report.response().stream())
-                .flatMap(health -> SickMembers.describe(health.status(), health.metrics()).stream())
+                .flatMap(health -> SickMembers.describe(health.status()).stream())
                 .distinct()
                 .forEach(sentence -> print("sick: " + sentence + " " + SickMembers.REMEDY, null));
         reports.stream().filter(MemberReport::isMissing).forEach(report -> print(report.describeFailure(), null));
