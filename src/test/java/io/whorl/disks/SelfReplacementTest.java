@@ -158,6 +158,25 @@ class SelfReplacementTest {
         assertThat(directory.resolve("damaged-1/rocks/CURRENT")).exists();
     }
 
+    /** An older version neither deletes the marker nor renews the seal. */
+    @Test
+    void a_database_that_an_older_version_has_used_since_is_kept() throws IOException {
+        cluster.stop(0);
+        byte[] seal = Files.readAllBytes(directory.resolve("rocks/SEAL"));
+        RocksStorageEngine.open(directory, RocksOptions.defaults()).close();
+        Files.write(directory.resolve("rocks/SEAL"), seal);
+        Files.write(directory.resolve("rocks/REPLICATED"), new byte[0]);
+        toggleDamage();
+        addDiscardableDatabase();
+
+        cluster.start(0);
+
+        awaitNewId();
+        cluster.eventually(
+                "the deletion", () -> assertThat(directory.resolve("damaged-0")).doesNotExist());
+        assertThat(directory.resolve("damaged-1/rocks/CURRENT")).exists();
+    }
+
     @Test
     void a_database_that_does_not_open_is_deleted_if_the_peers_have_received_its_writes() throws IOException {
         putOnFirstNodeAlone();

@@ -107,7 +107,7 @@ public final class ReplicaSurvey {
                 .map(member -> "member " + context.describe(member)
                         + (responses.get(member).damage().isPresent()
                                 ? " has quarantined replicas"
-                                : ", which runs an older version, has incomplete replicas"))
+                                : ", which runs an older version, has incomplete replicas (upgrade it if that lasts)"))
                 .or(() -> findPeer(responses, replaced, report -> lagsInPartitionOf(replaced, report))
                         .map(member -> "member " + context.describe(member)
                                 + " and its peers have not caught up with each other"));

@@ -14,6 +14,7 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.HostOptions;
+import io.whorl.storage.ManifestSeal;
 import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.SetAsideDatabases;
@@ -70,6 +71,9 @@ public final class SelfReplacement {
     StorageEngine open(Supplier<Optional<Address>> address) {
         if (Files.notExists(database) && setAside.latest().isPresent()) {
             putBack(); // A crash has interrupted a move.
+        }
+        if (ManifestSeal.isOutdated(database)) {
+            new ReplicatedMarker(database).revoke(); // An older version does not maintain the marker.
         }
         StorageEngine engine;
         try {

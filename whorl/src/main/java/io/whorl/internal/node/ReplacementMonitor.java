@@ -123,10 +123,13 @@ final class ReplacementMonitor {
     private boolean deleteDamagedFile(ClusterState state) {
         try {
             hasDamagedFiles = replacement.hasDamagedFiles();
-            if (replacement.hasDiscardable(state.id()) && mayDiscard(state)) {
+            if (replacement.hasDiscardable(state.id())) {
+                // Polled from the admission on, because an older member may be upgraded during the rebuild.
+                boolean arePeersIntact = survey.arePeersIntact();
+
                 if (survey.hasOlderMember()) {
                     replacement.keepDamaged(); // That member may have admitted this node without a survey.
-                } else {
+                } else if (arePeersIntact && mayDiscard(state)) {
                     replacement.discardDamaged(state.id());
                 }
             }
@@ -142,7 +145,6 @@ final class ReplacementMonitor {
     private boolean mayDiscard(ClusterState state) {
         return node.dataLosses().isEmpty()
                 && (RebalanceProgress.isStable(state) || node.isStorageFull())
-                && RebuildMonitor.allMembersReachable(node, state)
-                && survey.arePeersIntact();
+                && RebuildMonitor.allMembersReachable(node, state);
     }
 }
