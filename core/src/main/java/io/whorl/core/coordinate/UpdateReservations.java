@@ -106,8 +106,11 @@ public final class UpdateReservations {
         ReservedKey key = new ReservedKey(params);
         KeyReservation found = reservations.get(key);
         if (found != null && found.isActive()) {
+            // A rival that could not wait leaves the reservation unused.
+            if (!found.holdsBack(write)) {
+                reservations.remove(key);
+            }
             found.endsAt = shard.now();
-            reservations.remove(key);
         }
     }
 }

@@ -119,7 +119,7 @@ final class UpdateRetryPolicy {
 
     /** Returns true if there is enough time to send another write now. */
     boolean hasTimeForWrite() {
-        long maxMarginNanos = Math.max(timeoutNanos / SAFETY_FACTOR, lastWriteNanos);
+        long maxMarginNanos = Math.max(timeoutNanos / SAFETY_FACTOR, lastWriteNanos + lastWriteNanos / 2);
         return deadline - platform.nanoTime() > Math.min(SAFETY_FACTOR * slowestWriteNanos, maxMarginNanos);
     }
 
