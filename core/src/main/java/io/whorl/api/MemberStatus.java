@@ -26,8 +26,8 @@ import java.util.Optional;
  *     member, that is all of them
  * @param sinceExchange the time since the last anti-entropy message from the member; empty if there has been none since
  *     this node started. Replicas that are in sync and receive no writes exchange no messages
- * @param streams the replicas that this node is streaming from the member * @param sickness why this node's requests avoid the member although it is connected; empty if they do not
- *
+ * @param streams the replicas that this node is streaming from the member
+ * @param sickness why this node's requests avoid the member although it is connected; empty if they do not
  */
 public record MemberStatus(
         String nodeId,

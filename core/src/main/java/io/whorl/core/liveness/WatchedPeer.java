@@ -286,7 +286,7 @@ final class WatchedPeer {
     /** The round trip of a slow peer is no excuse, because the queue of a saturated link keeps lengthening it. */
     private boolean isUnanswering() {
         return isSlow
-                ? Math.max(probeWaitedNanos, lastSampleNanos) >= MAX_UNANSWERED_NANOS
+                ? Math.max(probeWaitedNanos, roundTripNanos) >= MAX_UNANSWERED_NANOS
                 : probeWaitedNanos >= MAX_UNANSWERED_NANOS + roundTripNanos;
     }
 

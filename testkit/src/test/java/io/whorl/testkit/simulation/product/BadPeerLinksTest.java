@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("background")
 class BadPeerLinksTest {
-    private static final int UNJUDGED_ROUNDS = 100;
+    private static final int UNJUDGED_ROUNDS = 150;
     private static final int ROUNDS = 300;
 
     private final List<String> misses = new ArrayList<>();
