@@ -56,6 +56,9 @@ public final class PeerMonitor {
 
     private static final int LATE_LATENCY_FACTOR = 2;
 
+    /** A lane's thread wakes up for the earliest timer even if that has been cancelled, so shorter delays cost CPU time. */
+    private static final long MIN_HEDGE_NANOS = 10_000_000L;
+
     /** After this share of its timeout, a read is hedged whatever the budget. */
     private static final int FAILOVER_DIVISOR = 8;
 
@@ -201,6 +204,10 @@ public final class PeerMonitor {
         boolean isInUse = hasNewRequests;
         hasNewRequests = false;
         long now = lane.nanoTime();
+        if (isInUse && now - usedAt < 2 * TICK_NANOS) {
+            // Under a steady load, the next request would have to wake this lane to restart the ticks.
+            scheduleTick();
+        }
         usedAt = isInUse ? now : usedAt;
         long ranNanos = now - scheduledAt > 2 * TICK_NANOS ? TICK_NANOS : now - scheduledAt;
         Collection<WatchedPeer> all = peers.get().values();
@@ -395,7 +402,9 @@ public final class PeerMonitor {
         if (watched == null) {
             return MIN_LATE_NANOS;
         }
-        return watched.usualNanos() == 0 ? MIN_LATE_NANOS + 2 * prober.distanceNanos(peer) : watched.usualNanos();
+        return watched.usualNanos() == 0
+                ? MIN_LATE_NANOS + 2 * prober.distanceNanos(peer)
+                : Math.max(MIN_HEDGE_NANOS, watched.usualNanos());
     }
 
     /** Returns true if the budget allows one more read to ask another node in place of this peer, and charges it. */

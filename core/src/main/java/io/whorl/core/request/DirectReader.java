@@ -199,8 +199,17 @@ public final class DirectReader {
             byte[] key,
             CoordinatorOptions options,
             Callback<ReadResult> callback) {
+        LaneView before = view;
+        if (before == null || before.state != knownState || before.stopped.get(partition)) {
+            return false;
+        }
+        ReplicaEntry entry = entry(assumed.number(), partition);
+        ReadPermission permission = entry == null ? null : permission(entry, knownState, assumed.number(), partition);
+        if (permission == null || !permission.allows(assumed, options.quorum())) {
+            return false;
+        }
         long startedAt = lane.nanoTime();
-        ReadResult result = read(knownState, assumed, partition, key, options);
+        ReadResult result = read(before, entry, permission.bucket, partition, key, options);
         if (result == null) {
             return false;
         }
@@ -214,26 +223,20 @@ public final class DirectReader {
     }
 
     private ReadResult read(
-            ClusterState knownState, BucketDefinition assumed, int partition, byte[] key, CoordinatorOptions options) {
-        LaneView before = view;
-        if (before == null || before.state != knownState || before.stopped.get(partition)) {
-            return null;
-        }
-        ReplicaEntry entry = entry(assumed.number(), partition);
-        ReadPermission permission = entry == null ? null : permission(entry, knownState, assumed.number(), partition);
-        if (permission == null || !permission.allows(assumed, options.quorum())) {
-            return null;
-        }
-        Record record = entry == ReplicaEntry.IDLE
-                ? Record.empty()
-                : read(entry.reader, key, options.isStrict(permission.bucket));
-        if (entry == ReplicaEntry.IDLE && entry(assumed.number(), partition) != entry) {
+            LaneView before,
+            ReplicaEntry entry,
+            BucketDefinition bucket,
+            int partition,
+            byte[] key,
+            CoordinatorOptions options) {
+        Record record = entry == ReplicaEntry.IDLE ? Record.empty() : read(entry.reader, key, options.isStrict(bucket));
+        if (entry == ReplicaEntry.IDLE && entry(bucket.number(), partition) != entry) {
             return null; // woken meanwhile; may have a write acknowledged before this read began
         }
         if (record == null || view != before || context.hasEnded()) {
             return null;
         }
-        return ReadResult.of(record, permission.bucket.options(), context.clock()::lower);
+        return ReadResult.of(record, bucket.options(), context.clock()::lower);
     }
 
     private ReadPermission permission(ReplicaEntry entry, ClusterState state, long bucket, int partition) {
