@@ -357,9 +357,13 @@ final class PeerRepair {
         }
     }
 
-    /** A full node may confirm that it lacks nothing, because it removes expired counters only after that. */
+    /**
+     * A full node may confirm that it lacks nothing, because it removes expired counters only after that. It may also push,
+     * because it drops a former replica only after that.
+     */
     private boolean hasSpaceFor(RepairExchange exchange) {
         return shard.hasSpace()
+                || exchange.onlyPushes()
                 || (exchange.isSource()
                         && exchange.catchUp().isVerifying()
                         && exchange.dotsBehind() == 0

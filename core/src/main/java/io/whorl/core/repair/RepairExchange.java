@@ -124,6 +124,11 @@ final class RepairExchange {
         peerIsReplicaNode = replicaNode;
     }
 
+    /** Returns true if this exchange stores nothing locally, as those of a former replica do. */
+    boolean onlyPushes() {
+        return !peerIsSource;
+    }
+
     boolean isPeerReplicaNode() {
         return peerIsReplicaNode;
     }

@@ -7,7 +7,6 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.state.ClusterState;
-import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +14,9 @@ import java.util.Optional;
 /**
  * Drops this node's former replicas of a partition. A replica is dropped once every complete replica node has stored
  * all of its seen dots durably, and knows the epoch of the slot change.
+ *
+ * <p>Full nodes that lack some of each other's writes would wait for each other for ever. A full node therefore needs only one
+ * replica node to have all of its dots. The move has already given each acknowledged write its quorum without this node.
  */
 final class FormerReplicaCleanup {
     private final ReplicaContext shard;
@@ -83,12 +85,28 @@ final class FormerReplicaCleanup {
         List<NodeId> replicaNodes = shard.state().slots(bucket, partition).readers();
         boolean drained = replica.isReadable() && !replicaNodes.isEmpty();
         for (NodeId node : replicaNodes) {
-            Optional<DotSet> durable = queries.durable(node, id.bucket());
-            if (durable.isEmpty() || !drained || !durable.get().containsAll(replica.seen())) {
+            if (!drained || !hasAllDots(node, replica)) {
                 drained = false;
                 queries.query(node, false);
             }
         }
-        return drained && !services.antiEntropy().hasToPush(id, replicaNodes);
+        return (drained && !services.antiEntropy().hasToPush(id, replicaNodes))
+                || (!shard.hasSpace() && isDrainedToOne(replica, replicaNodes));
+    }
+
+    private boolean isDrainedToOne(Replica replica, List<NodeId> replicaNodes) {
+        ReplicaId id = replica.id();
+        return replica.isReadable()
+                && replicaNodes.stream()
+                        .allMatch(node -> queries.durable(node, id.bucket()).isPresent())
+                && replicaNodes.stream()
+                        .anyMatch(node -> hasAllDots(node, replica)
+                                && !services.antiEntropy().hasToPush(id, List.of(node)));
+    }
+
+    private boolean hasAllDots(NodeId node, Replica replica) {
+        return queries.durable(node, replica.id().bucket())
+                .filter(durable -> durable.containsAll(replica.seen()))
+                .isPresent();
     }
 }

@@ -304,6 +304,32 @@ class SlotMoverTest {
         verify(settled());
     }
 
+    @Test
+    void full_nodes_that_lack_each_others_writes_drop_their_former_replicas() {
+        bootstrap(3);
+        List<WorldNode> old = List.copyOf(nodes);
+        world.loses = message -> message.is(ReplicaMessage.class) || message.is(HintMessage.class);
+        BucketDefinition alone = old.get(0)
+                .bucket(
+                        "alone",
+                        BucketOptions.builder().readQuorum(3).writeQuorum(1).build());
+        world.run(1_000);
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(old.get(i % 3).put(alone, "k" + i, "v" + i).failure).isNull();
+        }
+        old.forEach(node -> node.storage.onlyReserveLeft = true);
+        world.loses = message -> false;
+
+        join(3);
+        world.run(5_000);
+        settled();
+
+        old.forEach(node -> node.storage.onlyReserveLeft = false);
+        world.run(30_000);
+        bucket = alone;
+        verify(settled());
+    }
+
     /** The writes that only this node had exist nowhere afterwards, so the move must not wait for them. */
     @Test
     void a_slot_is_removed_although_its_owner_has_lost_unreplicated_writes() {

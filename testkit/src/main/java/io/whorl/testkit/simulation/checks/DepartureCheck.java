@@ -14,7 +14,8 @@ import java.util.Optional;
 
 /**
  * Checks guarantee P1 when a node drops a former replica. Every complete replica must have durably stored all dots that
- * the former replica had seen. In addition, every value that is neither replaced nor expired must be readable on
+ * the former replica had seen; if the node is full, one such replica is enough.
+ * In addition, every value that is neither replaced nor expired must be readable on
  * another disk. The check does not apply if the bucket was dropped.
  */
 final class DepartureCheck {
@@ -30,10 +31,17 @@ final class DepartureCheck {
         ClusterState state = host.node() == null ? null : host.node().state().orElse(null);
         Optional<BucketDefinition> bucket = state == null ? Optional.empty() : state.bucket(replica.id.bucket());
         if (bucket.isPresent() && !isDropped(replica)) {
-            List<NodeId> replicaNodes = state.slots(bucket.get(), replica.id.partition()).readers().stream()
+            List<NodeId> readers =
+                    state.slots(bucket.get(), replica.id.partition()).readers();
+            List<NodeId> replicaNodes = readers.stream()
                     .filter(node -> stillHasReplica(node, replica))
                     .toList();
-            replicaNodes.forEach(node -> requireDurableAt(node, host, replica, seen));
+            List<String> gaps = replicaNodes.stream()
+                    .flatMap(node -> findGapAt(node, host, replica, seen).stream())
+                    .toList();
+            if (gaps.size() == readers.size() || !host.node().monitor().isStorageFull()) {
+                gaps.forEach(gap -> history.reportViolation(Checker.DROPPED_EARLY, gap));
+            }
             // The replica nodes that this host knows of may have passed their slots on in the meantime.
             requireValues(host, replica, replicaNodes.isEmpty() ? newestReaders(replica) : replicaNodes);
         }
@@ -119,10 +127,11 @@ final class DepartureCheck {
                 .isPresent();
     }
 
-    private void requireDurableAt(NodeId node, SimulatedHost from, ReplicaHistory replica, DotSet seen) {
+    /** Describes a dot that the node does not have durably, if there is one. */
+    private Optional<String> findGapAt(NodeId node, SimulatedHost from, ReplicaHistory replica, DotSet seen) {
         SimulatedHost replicaHost = history.hostRegistry().hostOf(node);
         if (replicaHost == null || replicaHost == from || replicaHost.isDead() || !node.equals(replicaHost.id())) {
-            return;
+            return Optional.empty();
         }
         for (Dot dot : seen.dots()) {
             ReplicaHistory.KeyedEvent keyed = replica.event(dot);
@@ -133,12 +142,10 @@ final class DepartureCheck {
             boolean synced = keyed.event().batches[replicaHost.index()]
                     <= replicaHost.disk().synced();
             if (!hasSeen || !synced) {
-                history.reportViolation(
-                        Checker.DROPPED_EARLY,
-                        from + " drops replica " + replica.id + " with " + keyed.event() + ", which " + replicaHost
-                                + (hasSeen ? " has not synced" : " has not seen"));
-                return;
+                return Optional.of(from + " drops replica " + replica.id + " with " + keyed.event() + ", which "
+                        + replicaHost + (hasSeen ? " has not synced" : " has not seen"));
             }
         }
+        return Optional.empty();
     }
 }
