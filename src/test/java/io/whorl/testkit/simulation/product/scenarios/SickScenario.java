@@ -1,7 +1,6 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
 import io.whorl.BucketOperations;
-import io.whorl.api.AsyncBucket;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
@@ -114,9 +113,14 @@ public final class SickScenario implements Scenario {
         boolean looksDistant = sickness == Sickness.SLOW && isAloneInSecondZone(sick.id());
         ProgressCheck progress = new ProgressCheck(world, sickness, looksDistant);
         load(WARM_UP, progress);
+        // Opening a bucket may wait for the sick node, if that is a voter.
+        List<Bucket<Long, Long>> handles = new ArrayList<>(List.of(callers.get(1).values));
+        cluster.hosts()
+                .forEach(
+                        host -> handles.add(cluster.node(host.index()).bucket("values", Codec.int64(), Codec.int64())));
         sicken(sick, sickness, machine);
         progress.onSickened();
-        contactEveryPartition();
+        contactEveryPartition(handles);
         load(NAMING_TIME, progress);
         checkNamed(List.of(sick.id()), sickness);
         load(SICK_TIME.minus(NAMING_TIME), progress);
@@ -157,19 +161,15 @@ public final class SickScenario implements Scenario {
     }
 
     /** The promises count from the first request that the sick node leaves unanswered, so each process sends one at once. */
-    private void contactEveryPartition() {
-        List<BucketOperations> processes = new ArrayList<>(List.of(callers.get(1).whorl));
-        cluster.hosts().forEach(host -> processes.add(cluster.node(host.index())));
+    private void contactEveryPartition(List<Bucket<Long, Long>> handles) {
         Map<Integer, Long> keys = new TreeMap<>();
         for (long key = 0; key < STORED_KEYS; key++) {
             keys.put(KeyHash.partition(KeyHash.of(Codec.int64().encode(-key - 1)), PARTITIONS), -key - 1);
         }
-        for (BucketOperations whorl : processes) {
-            world.spawn("first requests", () -> {
-                AsyncBucket<Long, Long> values =
-                        whorl.bucket("values", Codec.int64(), Codec.int64()).async();
-                keys.values().forEach(key -> values.put(key, key));
-            });
+        for (Bucket<Long, Long> values : handles) {
+            world.spawn(
+                    "first requests",
+                    () -> keys.values().forEach(key -> values.async().put(key, key)));
         }
     }
 
