@@ -24,14 +24,19 @@ final class AbsenceCheck {
 
     /** Called when a read begins. */
     void onReadStarted(ReplicaId replica, ClientRequest read) {
-        read.replicasHadSeenWrites = allReplicasHaveSeenWrites(replica, read);
+        read.hostsWithSeenWrites = history.hostRegistry().all().stream()
+                .filter(host -> hasSeenWrites(host, replica))
+                .toList();
+    }
+
+    private boolean hasSeenWrites(SimulatedHost host, ReplicaId replica) {
+        return !history.replica(replica).seenBy(host.index()).bases().isEmpty();
     }
 
     /** Called when a read has returned; {@code context} is the context of its result. */
     void onReadCompleted(ReplicaId replica, ClientRequest read, DotSet context) {
         if (context.isEmpty()
                 && history.replica(replica).lastLossAt < read.startedAt
-                && read.replicasHadSeenWrites
                 && allReplicasHaveSeenWrites(replica, read)) {
             history.reportViolation(
                     Checker.HIDDEN_VALUE,
@@ -43,8 +48,8 @@ final class AbsenceCheck {
     }
 
     /**
-     * Returns true if every node that was a replica node since the read began has a non-empty seen-set with which to
-     * fill its response.
+     * Returns true if every node that was a replica node since the read began had a non-empty seen-set with which to
+     * fill its response, both then and now. A node that gets its slot meanwhile may respond before its first write arrives.
      */
     private boolean allReplicasHaveSeenWrites(ReplicaId replica, ClientRequest read) {
         boolean anyReplica = false;
@@ -57,7 +62,8 @@ final class AbsenceCheck {
                 SimulatedHost host = history.hostRegistry().hostOf(reader);
                 if (host == null
                         || !reader.equals(host.id())
-                        || history.replica(replica).seenBy(host.index()).bases().isEmpty()) {
+                        || !read.hostsWithSeenWrites.contains(host)
+                        || !hasSeenWrites(host, replica)) {
                     return false;
                 }
                 anyReplica = true;

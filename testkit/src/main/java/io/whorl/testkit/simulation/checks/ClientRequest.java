@@ -102,8 +102,8 @@ public final class ClientRequest {
     List<WriteEvent> requiredWrites = List.of();
     /** For a read, the required writes whose lost copies had all been restored when it began, and their losses by then. */
     Map<WriteEvent, Integer> restoredWrites = Map.of();
-    /** For a read, true if every replica node had a non-empty seen-set when it began. */
-    boolean replicasHadSeenWrites;
+    /** For a read, the hosts whose replica had a non-empty seen-set when it began. */
+    List<SimulatedHost> hostsWithSeenWrites = List.of();
 
     /** For a sloppy get, how often its coordinator has begun to ask other nodes. */
     int readAttempts;
