@@ -77,7 +77,8 @@ public final class TransferWindow {
     /** Returns to the initial size, for example on a new connection. */
     public void restart() {
         size = 2 * minBytes;
-        bestBytesPerNano = 0;
+        // Transfers that begin together may all meet a queue at first, and would take that for the link's rate.
+        bestBytesPerNano = (double) MIN_BYTES_PER_SECOND / SECOND;
         rebased = false;
         fast = false;
         pauseNanos = 0;
@@ -154,7 +155,10 @@ public final class TransferWindow {
         // A large record is late even on an idle link. Only the rest of its delay is due to a queue.
         long excess = roundTrip - Math.max(timelyNanos, (long) (bytes / bestBytesPerNano) + TARGET_DELAY_NANOS);
         boolean isQueued = cannotShrink && excess > 0 && 2 * observed >= minBytes;
-        pauseNanos = isQueued ? Math.min(MAX_PAUSE_NANOS, 2 * Math.max(pauseNanos, excess)) : shorterPause();
+        // A queue drains only if the pause outlasts one message of every transfer, so larger messages need a longer
+        // one.
+        long maxPauseNanos = bytes > 2L * minBytes ? 2 * MAX_PAUSE_NANOS : MAX_PAUSE_NANOS;
+        pauseNanos = isQueued ? Math.min(maxPauseNanos, 2 * Math.max(pauseNanos, excess)) : shorterPause();
         if (cannotShrink) {
             onCongested(roundTrip, now);
         }

@@ -64,6 +64,13 @@ class TransferWindowTest {
     }
 
     @Test
+    void pauses_until_a_queue_has_drained_that_even_the_first_response_has_met() {
+        transfer(20_000, 4_000);
+
+        assertThat(window.pauseNanos(now)).isGreaterThan(4_000 * MILLI);
+    }
+
+    @Test
     void sends_a_large_record_alone_and_pauses_only_if_it_was_queued() {
         window.onRoundTrip(MILLI);
         assertThat(window.admits(1_000_000)).isTrue();
