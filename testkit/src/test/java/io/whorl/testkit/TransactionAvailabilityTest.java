@@ -24,7 +24,6 @@ import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -34,10 +33,8 @@ import org.junit.jupiter.api.Test;
 class TransactionAvailabilityTest {
     private World world;
     private SimulatedCluster cluster;
-    private int supportedLevel;
 
-    private void run(int initialLevel, World.Task script) {
-        supportedLevel = initialLevel;
+    private void run(int supportedLevel, World.Task script) {
         VirtualTime.run(started -> {
             world = started;
             cluster = world.cluster("simulated")
@@ -139,51 +136,6 @@ class TransactionAvailabilityTest {
             world.sleep(Duration.ofMinutes(1));
 
             assertThat(transfer(stopMajorityOfGate())).isEqualTo(2);
-        });
-    }
-
-    private void upgrade(int... nodes) throws InterruptedException {
-        supportedLevel = ClusterLevel.LATEST;
-        for (int node : nodes) {
-            cluster.stop(node);
-        }
-        cluster.startAll();
-        cluster.awaitReady();
-        cluster.settle();
-    }
-
-    private int levelSoon() throws InterruptedException {
-        world.sleep(Duration.ofSeconds(2));
-        return cluster.registry().newestState().orElseThrow().level();
-    }
-
-    @Test
-    void an_upgraded_cluster_gets_spare_gates_with_the_first_transaction_after_its_last_member() {
-        run(ClusterLevel.TRANSACTIONS, () -> {
-            upgrade(0, 1, 2, 3);
-            transfer(cluster.node(0));
-            upgrade(4);
-            assertThat(levelSoon()).isEqualTo(ClusterLevel.TRANSACTIONS);
-
-            transfer(cluster.node(0));
-
-            assertThat(transfer(stopMajorityOfGate())).isEqualTo(3);
-        });
-    }
-
-    @Test
-    void the_level_is_not_raised_while_the_gate_is_closed() {
-        run(ClusterLevel.TRANSACTIONS, () -> {
-            upgrade(0, 1, 2, 3, 4);
-            TransactionGate gate = closeGate();
-            CompletableFuture<Void> paused = world.spawn("paused", () -> transfer(cluster.node(0)));
-            assertThat(levelSoon()).isEqualTo(ClusterLevel.TRANSACTIONS);
-
-            assertThat(gate.open()).isTrue();
-            world.await("the paused transfer has ended", paused::isDone);
-            transfer(cluster.node(0));
-
-            assertThat(levelSoon()).isEqualTo(ClusterLevel.SPARE_GATES);
         });
     }
 

@@ -40,7 +40,6 @@ final class RequestRouter {
     private final MemoryAccount memory;
     private final ChangeSubmitter changes;
     private final ConnectionTable connections;
-    private final SpareGateUpgrade spareGates;
     /** By lane. */
     private final List<ConnectionWait> connectionWaits;
 
@@ -55,7 +54,6 @@ final class RequestRouter {
         this.shards = shards;
         this.memory = context.options().find(NodeOptions.MEMORY_ACCOUNT).orElseGet(MemoryAccount::unlimited);
         this.changes = changes;
-        this.spareGates = new SpareGateUpgrade(context, connections, changes);
         this.connectionWaits = context.ports().lanes().stream()
                 .map(lane -> new ConnectionWait(context, connections, outbox, lane))
                 .toList();
@@ -75,9 +73,6 @@ final class RequestRouter {
             routeToEachLane(state, bucket, candidates, options, caller);
         } else if (state == null || state.level() >= requiredLevel(request, options)) {
             route(state, bucket, request, options, callback);
-            if (state != null && request instanceof KeyRequest.CommitRequest) {
-                spareGates.onCommit(state, this);
-            }
         } else {
             changes.ensureLevel(
                     requiredLevel(request, options),
