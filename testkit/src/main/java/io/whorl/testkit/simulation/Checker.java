@@ -63,7 +63,7 @@ public enum Checker {
      * epoch.
      */
     FORKED_EPOCH("P8"),
-    /** P1: a node drops its replica before every complete replica has durably stored that replica's writes. */
+    /** P1: a node drops its replica before all complete replicas, or one if it is full, have its writes durably. */
     DROPPED_EARLY("P1"),
     /** P4: a move, the removal of a former replica, or a bucket change never completes. */
     MOVES_LEFT("P4"),
