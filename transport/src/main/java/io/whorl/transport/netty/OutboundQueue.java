@@ -28,6 +28,7 @@ final class OutboundQueue {
     private static final int BATCH_BYTES = 32 << 10;
 
     private final Channel channel;
+    private final ReusedBuffer buffer;
     private final FrameEncoder encoder = new FrameEncoder();
     private final Runnable write = this::write;
 
@@ -58,6 +59,7 @@ final class OutboundQueue {
 
     OutboundQueue(Channel channel) {
         this.channel = channel;
+        this.buffer = new ReusedBuffer(channel);
     }
 
     /**
@@ -197,11 +199,11 @@ final class OutboundQueue {
      * exceed its limit.
      */
     private void ensureCapacity(int size) {
-        if (batch != null && batch.writerIndex() + size > BATCH_BYTES) {
+        if (batch != null && batch.writerIndex() + size > Math.min(BATCH_BYTES, batch.maxCapacity())) {
             writeBatch();
         }
         if (batch == null) {
-            batch = channel.alloc().directBuffer(ready.isEmpty() ? size : Math.max(size, BATCH_BYTES));
+            batch = buffer.take(ready.isEmpty() ? size : Math.max(size, BATCH_BYTES));
         }
     }
 

@@ -59,6 +59,7 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
      */
     static void install(Channel channel, ConnectionRegistry registry, Dialer dialer) {
         SocketPipe pipe = new SocketPipe(channel, registry, dialer);
+        channel.config().setRecvByteBufAllocator(new ReusedBuffer(channel).forReads());
         channel.pipeline()
                 .addLast(new IdleStateHandler(registry.options().deadAfter().toNanos(), 0, 0, TimeUnit.NANOSECONDS))
                 .addLast(pipe);
