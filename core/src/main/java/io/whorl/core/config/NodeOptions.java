@@ -165,7 +165,8 @@ public final class NodeOptions {
 
     /**
      * How often replicas compare their seen-sets, plus up to a quarter of jitter. The interval grows to 64 times this
-     * value on an idle lane whose replicas are in sync, and to at most 10 times on a busy lane with thousands of replicas.
+     * value on an idle lane whose replicas are in sync, to 5 times under a light load without failures, and to at most
+     * 10 times on a busy lane with thousands of replicas.
      */
     public static final ConfigOption<Duration> REPAIR_INTERVAL = duration("repairInterval", Duration.ofSeconds(1));
 

@@ -260,6 +260,16 @@ public final class AntiEntropy {
                         peerId, shard, requestIds, settings, permits, receiveLimiter, throttle, otherSources));
     }
 
+    /** Lets rounds run in every interval for a while, because replicas may differ or other work depends on the rounds. */
+    public void onDisturbance() {
+        spacing.onDisturbance();
+    }
+
+    /** Called once per interval. Returns true if the lane needs no {@linkplain RepairRoundSpacing round} in it. */
+    public boolean trySkipInterval() {
+        return spacing.trySkipInterval() && !sweeps.isShortOfSpace();
+    }
+
     /**
      * Runs one round: prunes dot logs, strips due records, and sends all due summaries and requests. A busy lane with
      * many replicas {@linkplain RepairRoundSpacing skips} rounds.
@@ -313,6 +323,7 @@ public final class AntiEntropy {
      * pull the write.
      */
     public void onReplicationFailed(NodeId peer, ReplicaId replica) {
+        onDisturbance();
         PeerRepair peerRepair = peerRepairs.get(peer);
         if (peerRepair != null) {
             peerRepair.onReplicationFailed(replica);
@@ -413,6 +424,7 @@ public final class AntiEntropy {
 
     /** Serves a peer's pull, or offers a stream instead. */
     public void serve(Delivery delivery, Replica replica, ReplicaMessage.Pull pull) {
+        onDisturbance();
         recordMessage(delivery.from());
         RepairExchange exchange = exchange(pull.replica(), delivery.from());
         if (exchange != null) {
@@ -462,6 +474,7 @@ public final class AntiEntropy {
 
     /** Handles a {@linkplain #isResponse response}, or the rejection of a request. */
     public void onResponse(NodeId from, ReplicaMessage response) {
+        onDisturbance();
         recordMessage(from);
         if (missedDeletes.awaits(response)) {
             missedDeletes.onResponse(response);

@@ -8,6 +8,9 @@ import java.util.function.LongSupplier;
  * a round in every interval costs more than the writes themselves. A busy lane with many replicas therefore spaces its
  * rounds.
  *
+ * <p>A light, steady load spaces the rounds too, but only while nothing goes wrong. The rounds then find nothing to repair,
+ * and merely confirm what the acknowledgements have already shown.
+ *
  * <p>The repairs that matter most do not wait for a round: a coordinator sends an urgent summary to a node that has not
  * acknowledged a write, and nodes exchange summaries when they connect or their slots change.
  */
@@ -21,7 +24,15 @@ final class RepairRoundSpacing {
     /** A lane is busy if it has served this many requests per interval, on average since the last round. */
     static final long BUSY_REQUESTS = 200;
 
+    /** The number of intervals between two rounds under a light, steady load. */
+    static final int STEADY_INTERVALS = 5;
+
+    /** A load is steady after this many intervals that all had requests, and no disturbance. */
+    static final int DISTURBED_INTERVALS = 10;
+
     private final LongSupplier served;
+    private long atLastInterval;
+    private int disturbedIntervals = DISTURBED_INTERVALS;
     private long atLastRound;
     private int intervals;
 
@@ -30,7 +41,27 @@ final class RepairRoundSpacing {
         this.served = served;
     }
 
-    /** Called once per interval. Returns true if the lane has to run a round, and then call {@link #onRoundFinished}. */
+    /** Records an event after which the replicas may differ, or work that has to continue in the next round. */
+    void onDisturbance() {
+        disturbedIntervals = DISTURBED_INTERVALS;
+    }
+
+    /** Called once per interval. Returns true if the load is light and steady, and all work can wait for a later interval. */
+    boolean trySkipInterval() {
+        long servedNow = served.getAsLong();
+        if (servedNow == atLastInterval) {
+            onDisturbance();
+        }
+        boolean skips = disturbedIntervals == 0
+                && servedNow - atLastRound < PruningSchedule.BUSY_REQUESTS
+                && intervals + 1 < STEADY_INTERVALS;
+        atLastInterval = servedNow;
+        disturbedIntervals = Math.max(0, disturbedIntervals - 1);
+        intervals += skips ? 1 : 0;
+        return skips;
+    }
+
+    /** Called in each interval that is not skipped. Returns true if the lane has to run a round, and then call {@link #onRoundFinished}. */
     boolean isDue(int activeReplicas) {
         intervals++;
         boolean busy = served.getAsLong() - atLastRound >= BUSY_REQUESTS * intervals;
@@ -41,5 +72,6 @@ final class RepairRoundSpacing {
     void onRoundFinished() {
         intervals = 0;
         atLastRound = served.getAsLong();
+        atLastInterval = atLastRound;
     }
 }

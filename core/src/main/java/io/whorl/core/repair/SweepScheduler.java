@@ -149,7 +149,7 @@ final class SweepScheduler {
      * @return true if space is short, so that the caller has to call again soon
      */
     boolean sweepIfShortOfSpace() {
-        if (!memoryNearlyFull.getAsBoolean() && shard.hasSpace()) {
+        if (!isShortOfSpace()) {
             return false;
         }
         if (sweptEarlyAt.isEmpty() || shard.now() - sweptEarlyAt.getAsLong() >= EARLY_PAUSE_NANOS) {
@@ -160,6 +160,10 @@ final class SweepScheduler {
             }
         }
         return true;
+    }
+
+    boolean isShortOfSpace() {
+        return memoryNearlyFull.getAsBoolean() || !shard.hasSpace();
     }
 
     private void sweepEarly(LocalReplica local, DueKey from) {

@@ -421,7 +421,7 @@ public final class Shard {
         boolean first = context.state() == null;
         directReads.suspend(newer);
         context.adopt(newer);
-        repairScheduler.onActivity();
+        onDisturbance();
         retirement.adopt(newer.retirement());
         roster.adopt(newer);
         evictor.adopt(newer);
@@ -443,7 +443,7 @@ public final class Shard {
     }
 
     public void onConnected(NodeId peer, long incarnation) {
-        repairScheduler.onActivity();
+        onDisturbance();
         Long before = context.peerIncarnations().put(peer, incarnation);
         // A loss is reported only once. Tasks that were queued before this one may already have sent requests to the
         // next incarnation, and those must not fail.
@@ -470,7 +470,7 @@ public final class Shard {
 
     /** Starts to send a peer the writes that it has missed, after it was suspected or dead and responds again. */
     public void onPeerReturned(NodeId peer) {
-        repairScheduler.onActivity();
+        onDisturbance();
         context.roles().onArrived(peer);
         antiEntropy.onPeerReturned(peer);
         handover.onTargetReturned(peer);
@@ -480,7 +480,7 @@ public final class Shard {
         Long known = context.peerIncarnations().get(peer);
         if (known != null && known == incarnation) {
             disconnectedPeers.add(peer);
-            repairScheduler.onActivity();
+            onDisturbance();
             requests.onDisconnected(peer);
             antiEntropy.onDisconnected(peer);
             followers.onDisconnected(peer);
@@ -506,7 +506,7 @@ public final class Shard {
 
     /** Starts the recovery of replicas that were quarantined because stored data could not be read. */
     public void onQuarantine() {
-        repairScheduler.onActivity();
+        onDisturbance();
         followers.recheckParked();
         // Further corruption does not stop the node; the next round handles it.
         StorageFailure.runUnlessQuarantined(recovery::detectQuarantined);
@@ -517,7 +517,7 @@ public final class Shard {
      * number of affected replicas.
      */
     public int acceptLoss(BucketDefinition bucket, OptionalInt partition) {
-        repairScheduler.onActivity();
+        onDisturbance();
         return recovery.acceptLoss(bucket, partition) + registers.acceptLoss(bucket, partition);
     }
 
@@ -531,15 +531,28 @@ public final class Shard {
         }
     }
 
+    private void onDisturbance() {
+        repairScheduler.onActivity();
+        antiEntropy.onDisturbance();
+    }
+
     private boolean runRepairRound() {
+        // Not every reader reports the damage that it finds, so each interval looks for it.
+        if (antiEntropy.trySkipInterval() && !recovery.runRound()) {
+            return true;
+        }
         followers.retainLogs(antiEntropy.activeReplicas());
-        boolean busy = retirement.retryUnfinished(context.hasSpace()) | antiEntropy.runRound() | recovery.runRound();
-        busy |= indexBuilder.runRound();
+        boolean isUnfinished = retirement.retryUnfinished(context.hasSpace());
+        boolean busy = antiEntropy.runRound();
+        isUnfinished |= recovery.runRound() | indexBuilder.runRound();
+        if (isUnfinished) {
+            antiEntropy.onDisturbance();
+        }
         if (requests.size() == 0) {
             roster.idleEmptyReplicas();
         }
         statusReporter.publish();
-        return busy;
+        return busy || isUnfinished;
     }
 
     // ---- queries, on the lane

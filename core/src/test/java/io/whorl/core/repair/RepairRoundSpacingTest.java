@@ -38,12 +38,35 @@ class RepairRoundSpacingTest {
         assertThat(rounds(100_000, 0, 4)).containsExactly(2, 3, 4);
     }
 
+    @Test
+    void a_light_steady_load_needs_a_round_only_in_every_fifth_interval() {
+        assertThat(rounds(100, 10, 20)).containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 15, 20);
+    }
+
+    @Test
+    void the_end_of_a_light_load_restores_the_interval() {
+        rounds(100, 10, 11);
+        assertThat(rounds(100, 0, 3)).containsExactly(1, 2, 3);
+    }
+
+    @Test
+    void a_disturbance_restores_the_interval() {
+        rounds(100, 10, 11);
+        spacing.onDisturbance();
+        assertThat(rounds(100, 10, 10)).hasSize(10);
+    }
+
+    @Test
+    void many_writes_do_not_wait_in_the_log_for_five_intervals() {
+        assertThat(rounds(100, PruningSchedule.BUSY_REQUESTS, 20)).hasSize(20);
+    }
+
     /** Lets the given number of intervals pass, and returns those with a round, counting from 1. */
     private List<Integer> rounds(int replicas, long requestsPerInterval, int intervals) {
         List<Integer> rounds = new ArrayList<>();
         for (int interval = 1; interval <= intervals; interval++) {
             served += requestsPerInterval;
-            if (spacing.isDue(replicas)) {
+            if (!spacing.trySkipInterval() && spacing.isDue(replicas)) {
                 served += replicas;
                 spacing.onRoundFinished();
                 rounds.add(interval);
