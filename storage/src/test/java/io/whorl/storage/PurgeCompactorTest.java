@@ -247,6 +247,9 @@ class PurgeCompactorTest {
     }
 
     private static String content(Path file) throws IOException {
+        if (file.endsWith("LOCK")) {
+            return ""; // Windows does not let a locked file be read.
+        }
         try {
             return Files.readString(file, StandardCharsets.ISO_8859_1);
         } catch (NoSuchFileException e) {

@@ -279,7 +279,9 @@ class RocksCorruptionTest {
         Path to = temporary.resolve("copy" + copies++);
         try (var files = Files.walk(from)) {
             for (Path file : files.toList()) {
-                Files.copy(file, to.resolve(from.relativize(file)));
+                if (!file.endsWith("LOCK")) { // Windows does not let a locked file be read.
+                    Files.copy(file, to.resolve(from.relativize(file)));
+                }
             }
         }
         return to;

@@ -108,7 +108,8 @@ class RocksRecoveryTest {
         try (Stream<Path> files = Files.walk(source)) {
             for (Path file : files.toList()) {
                 Path target = copy.resolve(source.relativize(file).toString());
-                if (!withLogs && file.toString().endsWith(".log")) {
+                // Windows does not let a locked file be read.
+                if (file.endsWith("LOCK") || (!withLogs && file.toString().endsWith(".log"))) {
                     Files.createFile(target);
                 } else {
                     Files.copy(file, target);

@@ -25,6 +25,8 @@ class RunnableJarTest {
                             "-Duser.home=" + home, "-jar", "target/whorl.jar", "status", "--at", at, "--timeout", "1"))
                     .redirectErrorStream(true);
             builder.environment().keySet().removeIf(name -> name.startsWith("WHORL_"));
+            // The JVM would announce these variables in the output.
+            builder.environment().keySet().removeIf(name -> name.matches(".*JAVA.*_OPTIONS"));
             builder.environment().put("HOME", home.toString());
             Process process = builder.start();
             String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
