@@ -16,13 +16,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A Whorl cluster inside this JVM, for tests. A test can crash and restart nodes, and partition and heal the network.
@@ -54,11 +51,8 @@ public class TestCluster implements AutoCloseable {
     private final List<TestClusterNode> nodes = new ArrayList<>();
     private final LinkTracker links = new LinkTracker();
     private final LoopbackPorts ports = new LoopbackPorts();
+    private final TestClusterClients clients = new TestClusterClients(links.zones(), this::connect);
     private TestClusterEnvironment environment;
-    private final List<ConnectedClient> clients = new CopyOnWriteArrayList<>();
-    private final Map<String, ConnectedClient> zoneClients = new TreeMap<>();
-    private int zoneClientCount;
-    private ConnectedClient client;
 
     TestCluster(TestClusterConfig config) {
         this.config = config;
@@ -116,14 +110,8 @@ public class TestCluster implements AutoCloseable {
      *
      * @throws StartFailedException if no node responds
      */
-    public synchronized WhorlClient client() {
-        if (!isOpen()) {
-            throw new IllegalStateException("the cluster is not running; start it before connecting a client");
-        }
-        if (client == null || client.isClosed()) {
-            client = newClient();
-        }
-        return client;
+    public WhorlClient client() {
+        return runningClients().shared();
     }
 
     /**
@@ -133,35 +121,28 @@ public class TestCluster implements AutoCloseable {
      * @throws IllegalArgumentException if the name is not a valid zone name
      * @throws IllegalStateException if the cluster is not running
      */
-    public synchronized WhorlClient client(String zone) {
+    public WhorlClient client(String zone) {
         NameRules.require(zone, "zone name");
-        if (!isOpen()) {
-            throw new IllegalStateException("the cluster is not running; start it before connecting a client");
-        }
-        ConnectedClient connected = zoneClients.get(zone);
-        if (connected == null || connected.isClosed()) {
-            Address address = new Address("client-in-zone", ++zoneClientCount);
-            links.zones().add(address, zone);
-            connected = newClient(address, zone);
-            zoneClients.put(zone, connected);
-        }
-        return connected;
+        return runningClients().inZone(zone);
     }
 
     /** Connects another client, which the caller must close. */
     ConnectedClient newClient() {
-        return newClient(new Address("client", 0), "");
+        return clients.connect();
     }
 
-    private ConnectedClient newClient(Address address, String zone) {
+    private TestClusterClients runningClients() {
+        if (!isOpen()) {
+            throw new IllegalStateException("the cluster is not running; start it before connecting a client");
+        }
+        return clients;
+    }
+
+    private ConnectedClient connect(Address address, String zone) {
         Config options = config.clientConfig(addressesExcept(size()))
                 .with(NodeOptions.SKIPPED_TIME, environment.skips())
                 .with(NodeOptions.ZONE, zone);
-        ConnectedClient connected =
-                ConnectedClient.open(options, threads -> environment.clientTransport(address, threads));
-        clients.removeIf(ConnectedClient::isClosed);
-        clients.add(connected);
-        return connected;
+        return ConnectedClient.open(options, threads -> environment.clientTransport(address, threads));
     }
 
     /** Returns true if the node is running, and false if it was crashed, was stopped, or has stopped itself. */
@@ -533,7 +514,7 @@ public class TestCluster implements AutoCloseable {
         nodes.stream()
                 .filter(node -> node.isRunning() && !node.isPaused())
                 .forEach(node -> node.renewLocksBeforeSkip(nanos));
-        clients.forEach(connected -> connected.renewLocksBeforeSkip(nanos));
+        clients.renewLocksBeforeSkip(nanos);
         environment.skips().add(skippedAt, nanos);
     }
 
@@ -568,8 +549,7 @@ public class TestCluster implements AutoCloseable {
     /** Closes every node and deletes its data, but keeps the ports, at which a restored snapshot expects its nodes. */
     private void closeNodes() {
         nodes.forEach(TestClusterNode::resume);
-        closeClients();
-        clients.clear();
+        clients.reset();
         nodes.forEach(TestClusterNode::destroy);
         nodes.clear();
         links.heal();
@@ -577,15 +557,6 @@ public class TestCluster implements AutoCloseable {
         if (environment != null) {
             environment.close();
             environment = null;
-        }
-    }
-
-    private synchronized void closeClients() {
-        zoneClients.values().forEach(ConnectedClient::close);
-        zoneClients.clear();
-        if (client != null) {
-            client.close();
-            client = null;
         }
     }
 

@@ -286,7 +286,7 @@ public final class ReplicaMaintenance {
      */
     public void retainLog(long periodNanos, long now) {
         retention.update(store.log().dots(), store.seen().retiredThrough(), periodNanos, now);
-        store.forgetRetirements(retention.expiredRetirement());
+        store.retirement().forgetUpTo(retention.expiredRetirement());
     }
 
     /** Makes the ages of the kept dots outlast a restart. Called after {@link #retainLog}. */
@@ -335,7 +335,7 @@ public final class ReplicaMaintenance {
      */
     public void updateRetiredActors(RetiredIncarnations retired) {
         if (healthTracker.isReadable()) {
-            steps.run(() -> store.updateRetiredActors(retired));
+            steps.run(() -> store.retirement().updateRetiredActors(retired));
         } else {
             store.records().updateRetiredActors(retired);
         }
@@ -355,6 +355,6 @@ public final class ReplicaMaintenance {
         if (healthTracker.health().isQuarantined() || streams.hasUnfinishedStream()) {
             return Optional.empty();
         }
-        return Optional.of(steps.call(() -> store.retirementReport(freeze, incarnations)));
+        return Optional.of(steps.call(() -> store.retirement().report(freeze, incarnations)));
     }
 }

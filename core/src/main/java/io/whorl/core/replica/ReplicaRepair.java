@@ -61,7 +61,7 @@ public final class ReplicaRepair {
 
     /** Returns what the replica had seen of the actors that it has retired. */
     public RetirementHistory retirementHistory() {
-        return store.retirementHistory();
+        return store.retirement().history();
     }
 
     /** Returns the sequence number of the record whose own context grew most recently. See {@link #unseenContexts}. */

@@ -28,12 +28,9 @@ import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
-import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.core.version.Sibling;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.function.LongPredicate;
 
 /**
  * A replica's records, seen-set and dot log, which change together in one batch.
@@ -56,6 +53,7 @@ public final class ReplicaStore {
     private final FieldIndexes fieldIndexes;
     private final HealthTracker healthTracker;
     private final LockFreeReader lockFreeReader;
+    private final ReplicaRetirement retirement;
     private final boolean expiresAsWholeRecord;
 
     /** Whether the storage engine is on the heap, where space is scarce and a read is cheap. */
@@ -64,13 +62,8 @@ public final class ReplicaStore {
     /** Whether the expiry index may have entries. */
     private boolean hasExpiries;
 
-    /** Null if the stored history says the same. Only a follower that is behind a retirement needs it. */
-    private RetirementHistory retirementHistory;
-
-    private long expiredRetirement;
     private DotSet seen = DotSet.empty();
     private DotSet durable = DotSet.empty();
-    private RetirementMark retirement = RetirementMark.NONE;
     private boolean usedMarkStored;
     private long unsweptExpiry = Long.MAX_VALUE;
     /** The origin of this replica's counter subtotals, or 0 if it has not been loaded. */
@@ -109,6 +102,7 @@ public final class ReplicaStore {
         this.fieldIndexes = new FieldIndexes(id, bucket.indexes(), storage, records, bugs);
         this.healthTracker = new HealthTracker(id, bucket, storage, records, bugs);
         this.lockFreeReader = new LockFreeReader(id, storage, this, healthTracker, bugs);
+        this.retirement = new ReplicaRetirement(id, storage, this, ownContexts, bugs);
     }
 
     /** Registers the task that runs whenever changes in memory are discarded because they may not be on disk. */
@@ -246,11 +240,10 @@ public final class ReplicaStore {
         if (usedMarkStored) {
             StoredValueCodec.openKey(mark);
         }
-        retirement = RetirementMark.recover(id, storage);
+        long retired = retirement.recover();
         DotSet recovered = log.recover();
-        if (retirement.retired() > 0) {
-
-            recovered = recovered.join(DotSet.ofRetired(retirement.retired(), records.retiredActors()));
+        if (retired > 0) {
+            recovered = recovered.join(DotSet.ofRetired(retired, records.retiredActors()));
         }
         if (requireSeenSet && recovered.isEmpty() && usedMarkStored) {
             throw new StorageException(
@@ -277,7 +270,7 @@ public final class ReplicaStore {
         if (ledger != null) {
             ledger.reset();
         }
-        retirementHistory = null;
+        retirement.discardHistory();
         return healthTracker.quarantine(cause);
     }
 
@@ -324,7 +317,7 @@ public final class ReplicaStore {
         return seen.isEmpty()
                 && !usedMarkStored
                 && !hasStagedChanges()
-                && retirement.equals(RetirementMark.NONE)
+                && retirement.isUntouched()
                 && log.dots().isEmpty()
                 && ownContexts.lastNumber() == 0;
     }
@@ -364,13 +357,8 @@ public final class ReplicaStore {
         return fieldIndexes;
     }
 
-    public RetirementHistory retirementHistory() {
-        return retirementHistory == null ? RetirementHistory.recover(id, storage) : retirementHistory;
-    }
-
-    /** Lets the history drop the retirements up to the given number. */
-    public void forgetRetirements(long number) {
-        expiredRetirement = number;
+    public ReplicaRetirement retirement() {
+        return retirement;
     }
 
     /** Returns null unless a bug is planted. */
@@ -501,7 +489,8 @@ public final class ReplicaStore {
         return stripped;
     }
 
-    private void apply(WriteBatch batch, DotSet after) {
+    /** Like {@link #commit(WriteBatch, DotSet, Collection)}, but adds no records to the batch. */
+    void apply(WriteBatch batch, DotSet after) {
         boolean first = !usedMarkStored && !after.isEmpty();
         if (first) {
             batch.put(Space.META, ReplicaKeys.used(id), StoredValueCodec.sealKey(new byte[0]));
@@ -537,66 +526,6 @@ public final class ReplicaStore {
     }
 
     /**
-     * Updates the table of retired actors, and applies the retirement that this replica has reported for to its
-     * seen-set.
-     */
-    public void updateRetiredActors(RetiredIncarnations retired) {
-        records.updateRetiredActors(retired);
-        long number = retirement.reported();
-        if (bugs.has(PlantedBug.REPORT_NOT_SYNCED)) {
-            number = retired.latestNumber();
-        }
-        if (number > seen.retiredThrough() && number <= retired.latestNumber() && retired.hasRetirement(number)) {
-            WriteBatch batch = new WriteBatch();
-            DotSet after = seen.join(DotSet.ofRetired(number, retired));
-            RetirementMark next = applyRetirement(after, batch);
-            RetirementHistory history =
-                    retirementHistory().with(seen, ownContexts, number, retired).withoutUpTo(expiredRetirement);
-            history.write(id, batch);
-            // Do not restrip here: a full disk accepts this batch, but no records.
-            apply(batch, after);
-            retirement = next;
-            retirementHistory = history.hasCursors() ? history : null;
-        }
-        lockFreeReader.publish();
-    }
-
-    /**
-     * If the new seen-set has a higher retirement number, adds that number and the removal of the retired actors'
-     * checkpoints to the batch. Returns the resulting mark.
-     */
-    private RetirementMark applyRetirement(DotSet after, WriteBatch batch) {
-        if (after.retiredThrough() <= seen.retiredThrough()) {
-            return retirement;
-        }
-        RetiredIncarnations retired = records.retiredActors();
-        log.removeRetired(seen, actor -> retired.isRetired(actor.incarnation(), after.retiredThrough()), batch);
-        RetirementMark next = retirement.withRetired(after.retiredThrough());
-        next.write(id, batch);
-        return next;
-    }
-
-    /**
-     * Returns the {@linkplain RetirementRules#fingerprint fingerprint} for the selected incarnations. If a freeze
-     * number is given, also stores that the replica has reported for it. An empty replica stores nothing, so that actor
-     * retirement costs nothing for it.
-     */
-    public long retirementReport(long freeze, LongPredicate incarnations) {
-        if (seen.isEmpty() && ownContexts.size() == 0) {
-            return 0;
-        }
-        if (freeze > retirement.reported()) {
-            WriteBatch batch = new WriteBatch();
-            RetirementMark next = retirement.withReported(freeze);
-            next.write(id, batch);
-            storage.apply(batch);
-            retirement = next;
-        }
-        Map<ByteKey, DotSet> contexts = ownContexts.contexts();
-        return RetirementRules.fingerprint(id, seen, contexts, incarnations);
-    }
-
-    /**
      * Stores that the replica is healthy with the data that it has. A replica that has lost everything becomes like a
      * new one.
      */
@@ -615,9 +544,9 @@ public final class ReplicaStore {
     public void joinSeen(DotSet peerSeen, WriteBatch batch) {
         DotSet after = seen.join(peerSeen);
         log.checkpoint(peerSeen.minus(seen), after, batch);
-        RetirementMark next = applyRetirement(after, batch);
+        RetirementMark next = retirement.advance(after, batch);
         commit(batch, after, List.of());
-        retirement = next;
+        retirement.onStored(next);
     }
 
     /** Moves dots from the log to the checkpoint. */

@@ -1,0 +1,71 @@
+package io.whorl.testkit;
+
+import io.whorl.core.ring.Address;
+import io.whorl.internal.client.ConnectedClient;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
+
+/** The clients of a {@link TestCluster}. Each is connected on first use, and again after it was closed. Thread-safe. */
+final class TestClusterClients {
+    private final ZoneLinks zones;
+    private final BiFunction<Address, String, ConnectedClient> connector;
+    private final List<ConnectedClient> clients = new CopyOnWriteArrayList<>();
+    private final Map<String, ConnectedClient> zoneClients = new TreeMap<>();
+    private int zoneClientCount;
+    private ConnectedClient client;
+
+    /** @param connector connects a client with the given address and zone */
+    TestClusterClients(ZoneLinks zones, BiFunction<Address, String, ConnectedClient> connector) {
+        this.zones = zones;
+        this.connector = connector;
+    }
+
+    /** Returns the client without a zone. */
+    synchronized ConnectedClient shared() {
+        if (client == null || client.isClosed()) {
+            client = connect();
+        }
+        return client;
+    }
+
+    synchronized ConnectedClient inZone(String zone) {
+        ConnectedClient connected = zoneClients.get(zone);
+        if (connected == null || connected.isClosed()) {
+            Address address = new Address("client-in-zone", ++zoneClientCount);
+            zones.add(address, zone);
+            connected = connect(address, zone);
+            zoneClients.put(zone, connected);
+        }
+        return connected;
+    }
+
+    /** Connects another client, which the caller must close. */
+    ConnectedClient connect() {
+        return connect(new Address("client", 0), "");
+    }
+
+    private ConnectedClient connect(Address address, String zone) {
+        ConnectedClient connected = connector.apply(address, zone);
+        clients.removeIf(ConnectedClient::isClosed);
+        clients.add(connected);
+        return connected;
+    }
+
+    void renewLocksBeforeSkip(long nanos) {
+        clients.forEach(connected -> connected.renewLocksBeforeSkip(nanos));
+    }
+
+    /** Closes the clients of {@link #shared} and {@link #inZone}, and forgets the others. */
+    synchronized void reset() {
+        zoneClients.values().forEach(ConnectedClient::close);
+        zoneClients.clear();
+        if (client != null) {
+            client.close();
+            client = null;
+        }
+        clients.clear();
+    }
+}
