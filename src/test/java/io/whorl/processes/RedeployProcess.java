@@ -20,15 +20,20 @@ import java.util.List;
 final class RedeployProcess {
     private RedeployProcess() {}
 
-    /** Uses two nodes and a client, and closes them. */
-    public static final class DeployedApplication implements Runnable {
+    /** Uses a node on RocksDB, a node in memory and a client, and closes them. */
+    public static final class DeployedApplication {
+        private DeployedApplication() {}
+
         private static WhorlBuilder builder() {
             return Whorl.builder().requestTimeout(Duration.ofMinutes(3));
         }
 
-        @Override
-        public void run() {
-            try (Whorl first = builder().partitions(2).listen("127.0.0.1", 0).start();
+        public static void run(Path directory) {
+            try (Whorl first = builder()
+                            .partitions(2)
+                            .dataDirectory(directory)
+                            .listen("127.0.0.1", 0)
+                            .start();
                     Whorl second = builder()
                             .listen("127.0.0.1", 0)
                             .contactPoints(first.address())
@@ -46,7 +51,7 @@ final class RedeployProcess {
     }
 
     public static void main(String[] arguments) throws Exception {
-        WeakReference<ClassLoader> loader = deploy();
+        WeakReference<ClassLoader> loader = deploy(Path.of(arguments[0]));
         Waits.await("the collection of the class loader")
                 .pollInterval(Duration.ofMillis(500))
                 .until(() -> {
@@ -56,17 +61,16 @@ final class RedeployProcess {
         System.out.println("collected");
     }
 
-    private static WeakReference<ClassLoader> deploy() throws Exception {
+    private static WeakReference<ClassLoader> deploy(Path directory) throws Exception {
         List<URL> urls = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {
             urls.add(Path.of(entry).toUri().toURL());
         }
         try (URLClassLoader loader =
                 new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            ((Runnable) loader.loadClass(DeployedApplication.class.getName())
-                            .getConstructor()
-                            .newInstance())
-                    .run();
+            loader.loadClass(DeployedApplication.class.getName())
+                    .getMethod("run", Path.class)
+                    .invoke(null, directory);
             return new WeakReference<>(loader);
         }
     }
