@@ -29,6 +29,7 @@ class InternalPackagesTest {
             List.of("host"),
             List.of("request"),
             List.of("changes"),
+            List.of("nearcache"),
             List.of("bucket"),
             List.of("scan", "update"),
             List.of("bulk", "index"),

@@ -13,7 +13,7 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bucket.KeyList;
-import io.whorl.internal.changes.CachedAccess;
+import io.whorl.internal.nearcache.CachedAccess;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;

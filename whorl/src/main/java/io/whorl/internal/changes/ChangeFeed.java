@@ -300,7 +300,7 @@ public final class ChangeFeed implements AutoCloseable {
         return charge;
     }
 
-    FeedClock clock() {
+    public FeedClock clock() {
         return clock;
     }
 

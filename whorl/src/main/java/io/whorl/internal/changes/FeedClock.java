@@ -11,7 +11,7 @@ import java.util.List;
  * sample is late by the time that its result has traveled, so the clock keeps the highest of the recent samples. Time
  * that a test skips counts at once. Thread-safe.
  */
-final class FeedClock {
+public final class FeedClock {
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     /** After this time a lower sample replaces the highest, because the cluster's clock may have been set back. */
@@ -26,7 +26,7 @@ final class FeedClock {
     private long sampledAt;
 
     /** @param local the clock of the node or client, which counts until the first sample */
-    FeedClock(Platform platform, ClusterClock local) {
+    public FeedClock(Platform platform, ClusterClock local) {
         this.platform = platform;
         this.sampledAt = platform.nanoTime() - MAX_SAMPLE_AGE_NANOS;
         this.skipped = local.skipped();
@@ -59,7 +59,7 @@ final class FeedClock {
     }
 
     /** Returns a time that never goes back, for measuring ages. It includes skipped time. */
-    long monotonicMillis() {
+    public long monotonicMillis() {
         return platform.nanoTime() / NANOS_PER_MILLI + skipped.totalMillis();
     }
 
@@ -79,7 +79,7 @@ final class FeedClock {
     }
 
     /** Converts a result of {@link #monotonicMillis} to the cluster's time. */
-    long clusterMillisAt(long monotonicMillis) {
+    public long clusterMillisAt(long monotonicMillis) {
         return monotonicMillis + offsetMillis;
     }
 }

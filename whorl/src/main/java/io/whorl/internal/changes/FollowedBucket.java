@@ -40,7 +40,7 @@ public record FollowedBucket<K, V>(
         return new FollowedBucket<>(requests, cluster, definition, encoding, reading, asVersions, asValue);
     }
 
-    Platform platform() {
+    public Platform platform() {
         return requests.platform();
     }
 
@@ -59,7 +59,7 @@ public record FollowedBucket<K, V>(
     }
 
     /** Reads the state of an encoded key from the cluster. Blocks. */
-    ReadResult read(byte[] key) {
+    public ReadResult read(byte[] key) {
         return requests.await(
                 "get",
                 reading.timeoutNanos(),
@@ -87,7 +87,7 @@ public record FollowedBucket<K, V>(
     }
 
     /** Returns the same bucket with raw keys and values. It refers to none of the application's objects. */
-    FollowedBucket<byte[], byte[]> raw() {
+    public FollowedBucket<byte[], byte[]> raw() {
         Encoding<byte[], byte[]> bytes = new Encoding<>(Codec.bytes(), Codec.bytes(), encoding.maxValueSize());
         return new FollowedBucket<>(requests, cluster, definition, bytes, reading, null, null);
     }

@@ -23,7 +23,7 @@ import java.util.Set;
  * other classes are leaves. An object that the previous graph has too is shared, like an interned name or a factory, and is
  * neither counted nor walked. The sizes are those of a JVM with compressed references.
  */
-final class HeapEstimator {
+public final class HeapEstimator {
     private static final int HEADER_BYTES = 12;
     private static final int ARRAY_HEADER_BYTES = 16;
     private static final int REFERENCE_BYTES = 4;
@@ -55,7 +55,7 @@ final class HeapEstimator {
     private Set<Object> previous = Set.of();
 
     /** Returns the estimated size of an object that was decoded from the given number of bytes. */
-    long estimate(Object decoded, long encodedBytes) {
+    public long estimate(Object decoded, long encodedBytes) {
         if (decoded instanceof String text) {
             return text.length() == encodedBytes ? encodedBytes : 2L * text.length();
         }

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /** Recognizes the keys and values that cannot be modified, so that callers can share one decoded object. */
-final class ImmutableTypes {
+public final class ImmutableTypes {
     private static final Set<Class<?>> JDK_VALUES = Set.of(
             String.class,
             Boolean.class,
@@ -51,12 +51,12 @@ final class ImmutableTypes {
     private ImmutableTypes() {}
 
     /** Returns true for the built-in codecs whose objects are immutable, and equal exactly if their bytes are. */
-    static boolean isScalar(Codec<?> codec) {
+    public static boolean isScalar(Codec<?> codec) {
         return SCALAR_CODECS.contains(codec);
     }
 
     /** Returns true for texts, numbers, times, enums, and records that consist of these. */
-    static boolean isImmutable(Object value) {
+    public static boolean isImmutable(Object value) {
         return IMMUTABLE.get(value.getClass());
     }
 

@@ -6,19 +6,19 @@ import io.whorl.internal.platform.Platform;
  * A reentrant lock whose waiters wait through the {@link Platform}. Unlike the owner of a monitor, its owner may therefore
  * wait for the cluster, or run the application's code.
  */
-final class PlatformLock {
+public final class PlatformLock {
     private final Platform platform;
 
     // Guarded by this object's monitor.
     private Thread owner;
     private int holds;
 
-    PlatformLock(Platform platform) {
+    public PlatformLock(Platform platform) {
         this.platform = platform;
     }
 
     /** Takes the lock. An interrupt does not end the wait, and stays set. */
-    void lock() {
+    public void lock() {
         boolean interrupted = false;
         for (boolean taken = false; !taken; ) {
             try {
@@ -48,7 +48,7 @@ final class PlatformLock {
         return true;
     }
 
-    synchronized void unlock() {
+    public synchronized void unlock() {
         if (--holds == 0) {
             owner = null;
             platform.notifyAllOn(this);

@@ -13,7 +13,7 @@ import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bucket.KeyRequestOp;
 import io.whorl.internal.bulk.BulkOps;
 import io.whorl.internal.bulk.ClearOp;
-import io.whorl.internal.changes.CachedAccess;
+import io.whorl.internal.nearcache.CachedAccess;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.scan.BucketScanSource;

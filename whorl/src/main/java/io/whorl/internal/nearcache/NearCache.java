@@ -1,10 +1,14 @@
-package io.whorl.internal.changes;
+package io.whorl.internal.nearcache;
 
 import io.whorl.api.Codec;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.changes.ChangeFeed;
+import io.whorl.internal.changes.FeedClock;
+import io.whorl.internal.changes.HeapEstimator;
+import io.whorl.internal.changes.ImmutableTypes;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.whorl.internal.changes;
+package io.whorl.internal.nearcache;
 
 import io.whorl.api.Codec;
 import io.whorl.api.QuorumUnavailableException;
@@ -10,6 +10,10 @@ import io.whorl.core.changes.KeyChange;
 import io.whorl.core.changes.ListingCause;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Failure;
+import io.whorl.internal.changes.ChangeFeed;
+import io.whorl.internal.changes.FollowedBucket;
+import io.whorl.internal.changes.ImmutableTypes;
+import io.whorl.internal.changes.PlatformLock;
 import io.whorl.internal.platform.Platform;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;

@@ -1,4 +1,4 @@
-package io.whorl.internal.changes;
+package io.whorl.internal.nearcache;
 
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;

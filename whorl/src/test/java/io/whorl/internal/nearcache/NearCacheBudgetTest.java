@@ -1,4 +1,4 @@
-package io.whorl.internal.changes;
+package io.whorl.internal.nearcache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,9 @@ import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.core.meter.MemoryAccount;
-import io.whorl.internal.changes.NearCache.SharedValue;
+import io.whorl.internal.changes.ChangesHandle;
+import io.whorl.internal.changes.FollowedBucket;
+import io.whorl.internal.nearcache.NearCache.SharedValue;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.IntStream;

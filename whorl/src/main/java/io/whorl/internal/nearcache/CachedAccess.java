@@ -1,4 +1,4 @@
-package io.whorl.internal.changes;
+package io.whorl.internal.nearcache;
 
 import io.whorl.api.Codec;
 import io.whorl.core.coordinate.ReadResult;
@@ -10,8 +10,10 @@ import io.whorl.core.request.KeyRequest.BatchRequest;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.version.ByteKey;
-import io.whorl.internal.changes.NearCache.CachedRead;
-import io.whorl.internal.changes.NearCache.SharedValue;
+import io.whorl.internal.changes.FollowedBucket;
+import io.whorl.internal.changes.ImmutableTypes;
+import io.whorl.internal.nearcache.NearCache.CachedRead;
+import io.whorl.internal.nearcache.NearCache.SharedValue;
 import io.whorl.internal.request.Encoding;
 import java.time.Duration;
 import java.util.List;
