@@ -1,7 +1,5 @@
 package io.whorl.disks;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,10 +50,6 @@ final class DiskFaultRun {
             cluster.awaitHealthy();
         }
         load.run(victim, 30);
-        // An earlier fault may have deleted this file, without which a damaged database is kept.
-        cluster.eventually(
-                "the marker",
-                () -> assertThat(directory.resolve("rocks/REPLICATED")).exists());
 
         boolean isRunning = random.nextInt(3) == 0;
         if (!isRunning) {

@@ -82,13 +82,10 @@ enum FileDamage {
                 .toList();
     }
 
-    /** Asserts that a directory has neither a damaged table file nor a database that was set aside and may be deleted. */
+    /** Asserts that a directory has neither a damaged table file nor a database that was set aside. */
     static void assertGone(Path directory) {
         assertThat(files(directory, "DAMAGED|REPAIR.*")).isEmpty();
-        assertThat(files(directory, "damaged-.*")).allSatisfy(kept -> {
-            assertThat(kept.resolve("rocks/HANDING-OVER")).exists();
-            assertThat(kept.resolve("rocks/REPLICATED")).doesNotExist();
-        });
+        assertThat(files(directory, "damaged-.*")).isEmpty();
         for (Path table : files(directory, ".*sst")) {
             try (Options options = new Options();
                     SstFileReader reader = new SstFileReader(options)) {

@@ -31,6 +31,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -148,44 +149,22 @@ class SelfReplacementTest {
         putOnFirstNodeAlone();
         cluster.stop(0);
         toggleDamage();
-        addDiscardableDatabase();
+        addDiscardableDatabase(directory);
 
         IntStream.of(1, 2, 0).forEach(cluster::start);
         awaitNewId();
         cluster.eventually(
                 "the deletion", () -> assertThat(directory.resolve("damaged-0")).doesNotExist());
 
-        assertThat(directory.resolve("damaged-1/rocks/CURRENT")).exists();
-    }
-
-    /** An older version neither deletes the marker nor renews the seal. */
-    @Test
-    void a_database_that_an_older_version_has_used_since_is_kept() throws IOException {
-        cluster.stop(0);
-        byte[] seal = Files.readAllBytes(directory.resolve("rocks/SEAL"));
-        RocksStorageEngine.open(directory, RocksOptions.defaults()).close();
-        Files.write(directory.resolve("rocks/SEAL"), seal);
-        Files.write(directory.resolve("rocks/REPLICATED"), new byte[0]);
-        toggleDamage();
-        addDiscardableDatabase();
-
-        cluster.start(0);
-
-        awaitNewId();
-        cluster.eventually(
-                "the deletion", () -> assertThat(directory.resolve("damaged-0")).doesNotExist());
-        assertThat(directory.resolve("damaged-1/rocks/CURRENT")).exists();
+        assertThat(FileDamage.files(directory.resolve("damaged-1"), ".*(sst|log)"))
+                .isNotEmpty();
     }
 
     @Test
     void a_database_that_does_not_open_is_deleted_if_the_peers_have_received_its_writes() throws IOException {
         putOnFirstNodeAlone();
-        assertThat(directory.resolve("rocks/REPLICATED")).doesNotExist();
         IntStream.of(1, 2).forEach(cluster::start);
-        cluster.eventually("the marker", () -> {
-            load.run(0, 3);
-            assertThat(directory.resolve("rocks/REPLICATED")).exists();
-        });
+        cluster.awaitHealthy();
         cluster.stop(0);
         toggleDamage();
 
@@ -199,7 +178,7 @@ class SelfReplacementTest {
     void a_damaged_database_is_kept_while_a_member_is_down() throws IOException {
         cluster.stop(0);
         cluster.stop(2);
-        Path damaged = addDiscardableDatabase();
+        Path damaged = addDiscardableDatabase(directory);
         cluster.start(0);
 
         // Each remainder is deleted in a later poll than the previous one, unless it appears within milliseconds.
@@ -229,22 +208,24 @@ class SelfReplacementTest {
     }
 
     @Test
-    void a_database_that_was_not_handed_over_is_kept_and_a_late_admission_is_repeated() throws IOException {
+    void a_late_admission_is_repeated(@TempDir Path copy) throws IOException {
         cluster.stop(0);
         damageUnusedTable(directory);
         Files.createFile(directory.resolve("rocks/HANDING-OVER"));
-        Files.delete(directory.resolve("rocks/REPLICATED"));
-        addDiscardableDatabase();
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.toList()) {
+                Files.copy(file, copy.resolve("data").resolve(directory.relativize(file)));
+            }
+        }
         cluster.start(0);
         awaitReplaced();
 
         cluster.stop(0);
+        Files.move(copy.resolve("data"), directory.resolve("damaged-1"));
         new SetAsideDatabases(new DataDirectory(directory)).putBack();
         Files.createFile(directory.resolve("rocks/NOT-ADMITTED"));
         cluster.start(0);
         awaitReplaced();
-
-        assertThat(directory.resolve("damaged-1/rocks/CURRENT")).exists();
     }
 
     @Test
@@ -308,10 +289,9 @@ class SelfReplacementTest {
     }
 
     /** The deletion of this database shows that the node has considered all others too. */
-    private Path addDiscardableDatabase() throws IOException {
+    static Path addDiscardableDatabase(Path directory) throws IOException {
         Path database = Files.createDirectories(directory.resolve("damaged-0/rocks"));
         Files.copy(directory.resolve("rocks/REJOIN"), database.resolve("REJOIN"));
-        Files.createFile(database.resolve("REPLICATED"));
         return database;
     }
 

@@ -8,6 +8,7 @@ import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.ChecksumEnvelope;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.BiPredicate;
 
 /**
  * The changes that one batch made to the dot log, stored as one value in the {@link DotJournal}. The bytes are wrapped
@@ -97,6 +98,19 @@ record JournalPage(long position, byte[] bytes) {
                 index.remove(in.bytes(), in.bytes());
             }
         }
+    }
+
+    /** Tests the key and the value of each entry that the page adds, until one fails. */
+    boolean allEntriesMatch(BiPredicate<byte[], byte[]> test) {
+        for (ByteReader in = ChecksumEnvelope.reader(FORMAT, bytes); in.remaining() > 0; ) {
+            if (in.u8() != PUT) {
+                in.bytes();
+                in.bytes();
+            } else if (!test.test(in.raw(KEY_BYTES), in.bytes())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Compares the key at the given offset of this page with a range of another array. */

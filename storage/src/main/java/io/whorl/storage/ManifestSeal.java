@@ -20,7 +20,7 @@ import org.rocksdb.RocksDBException;
  * table files. The loss of a later record shows as a missing table file or a gap in the chain of WAL files, but that chain
  * begins anew at each start.
  */
-public final class ManifestSeal {
+final class ManifestSeal {
     private static final String FILE = "SEAL";
 
     private ManifestSeal() {}
@@ -55,28 +55,6 @@ public final class ManifestSeal {
         if (isCurrent && sum.isPresent() && sum.get() != seal.i64()) {
             throw TableFile.corruption(name + " has lost records that had been synced");
         }
-    }
-
-    /**
-     * Returns true if the database was opened after the seal was written, as by a version without seals. Each opening writes a
-     * manifest and then an options file. A manifest that replaces a full one has no options file after it.
-     */
-    public static boolean isOutdated(Path database) {
-        Optional<String> sealed = SealedFile.read(database.resolve(FILE)).map(ByteReader::text);
-        String[] files = database.toFile().list();
-        if (sealed.isEmpty() || files == null) {
-            return false;
-        }
-        long manifest = highestNumber("MANIFEST-", files);
-        return manifest > highestNumber("MANIFEST-", sealed.get()) && highestNumber("OPTIONS-", files) > manifest;
-    }
-
-    private static long highestNumber(String prefix, String... files) {
-        return Arrays.stream(files)
-                .filter(name -> name.matches(prefix + "[0-9]{1,18}"))
-                .mapToLong(name -> Long.parseLong(name.substring(prefix.length())))
-                .max()
-                .orElse(0);
     }
 
     private static Optional<Long> checksum(Path file, int length) {

@@ -185,6 +185,20 @@ final class TableFile implements AutoCloseable {
         }
     }
 
+    /** Tests the values in the order of their keys, until one fails. Throws at the first damaged block. */
+    boolean allEntriesMatch(DatabaseFile.FamilyEntryTest test) throws RocksDBException {
+        long family = reader.getTableProperties().getColumnFamilyId();
+        try (SstFileReaderIterator entries = reader.newIterator(readOptions)) {
+            for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+                if (!test.isRedundant(family, entries.key(), entries.value())) {
+                    return false;
+                }
+            }
+            entries.status();
+            return true;
+        }
+    }
+
     /** Visits the keys of a span for which this file has a value. */
     void visitKeys(KeySpan span, TableKeyVisitor visitor) throws RocksDBException {
         try (SstFileReaderIterator keys = reader.newIterator(readOptions)) {

@@ -27,7 +27,7 @@ final class WalCompatibility {
     private static final int TYPE_OFFSET = 6;
 
     /** RocksDB's {@code kPredecessorWALInfoType}, in {@code db/log_format.h}. */
-    private static final int PREDECESSOR_RECORD = 130;
+    static final int PREDECESSOR_RECORD = 130;
 
     private WalCompatibility() {}
 

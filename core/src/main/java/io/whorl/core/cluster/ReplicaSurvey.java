@@ -40,8 +40,6 @@ public final class ReplicaSurvey {
     /** Read on the lane that builds this node's report. */
     private volatile boolean isStopping;
 
-    private boolean hasOlderMember;
-
     ReplicaSurvey(NodeContext context, Outbox outbox, DataReportExchange reports) {
         this.context = context;
         this.outbox = outbox;
@@ -52,11 +50,6 @@ public final class ReplicaSurvey {
     public boolean arePeersIntact() {
         return poll().filter(responses -> findDamaged(responses, context.id()).isEmpty())
                 .isPresent();
-    }
-
-    /** Returns true if a member has responded whose version does not survey its peers. */
-    public boolean hasOlderMember() {
-        return hasOlderMember;
     }
 
     /**
@@ -173,8 +166,6 @@ public final class ReplicaSurvey {
         Map<NodeId, DataReport> responses = new TreeMap<>();
         members.forEach(
                 member -> reports.response(member, requestId).ifPresent(report -> responses.put(member, report)));
-        hasOlderMember |=
-                responses.values().stream().anyMatch(report -> report.damage().isEmpty());
         long now = context.ports().cluster().nanoTime();
         boolean isRecent = requestId != 0 && now - requestedAt < MAX_AGE_NANOS;
         boolean isComplete = !members.isEmpty() && responses.size() == members.size();

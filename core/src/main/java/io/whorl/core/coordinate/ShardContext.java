@@ -51,8 +51,7 @@ public final class ShardContext implements ReplicaContext {
             LongConsumer requireSpace,
             Consumer<NodeEvent> events,
             PlantedBugs bugs,
-            int maxRecordBytes,
-            Runnable onSoleCopy) {}
+            int maxRecordBytes) {}
 
     /** The data of one shard, and the means of writing it to disk. */
     public record ShardStorage(
@@ -341,11 +340,6 @@ public final class ShardContext implements ReplicaContext {
     }
 
     // ---- what the shard's writes have in common
-
-    /** Called before this node acknowledges a write that may be in no other node's replica. */
-    public void onSoleCopy() {
-        node.onSoleCopy.run();
-    }
 
     /** Returns the largest record that a put may produce, in bytes of values. */
     public int maxRecordBytes() {

@@ -187,6 +187,11 @@ public final class NodeMonitor {
         shards.findUnsharedWrites(consumer);
     }
 
+    /** See {@link io.whorl.core.shard.ShardGroup#findReplicatedDots}. */
+    public void findReplicatedDots(Consumer<Map<ReplicaId, DotSet>> consumer) {
+        shards.findReplicatedDots(consumer);
+    }
+
     /** See {@link io.whorl.core.shard.ShardGroup#inspect}. */
     public void inspect(Consumer<List<ReplicaSnapshot>> consumer) {
         shards.inspect(consumer);

@@ -88,6 +88,7 @@ public final class Shard {
     // Usable only on the lane.
     final ReplicaRegistry replicas;
     final AntiEntropy antiEntropy;
+    final SlotMover transfers;
     public final ShardContext context;
     public final RequestTable requests;
     public final ReplicaService service;
@@ -106,7 +107,7 @@ public final class Shard {
     private final ReplicaRecovery recovery;
     private final HintService hintService;
     private final HintDispatcher handover;
-    private final SlotMover transfers;
+
     private final ReplicaRoster roster;
     private final Evictor evictor;
     private final IndexBuilder indexBuilder;
@@ -236,8 +237,7 @@ public final class Shard {
                 nodeContext.diskSpace()::requireSpace,
                 nodeContext::emit,
                 nodeContext.bugs(),
-                nodeContext.options().get(NodeOptions.MAX_RECORD_BYTES),
-                nodeContext.options().find(NodeOptions.ON_SOLE_COPY).orElse(() -> {}));
+                nodeContext.options().get(NodeOptions.MAX_RECORD_BYTES));
     }
 
     // ---- submitting tasks to the lane, from any thread

@@ -67,6 +67,10 @@ final class SeenSetQueries {
         return true;
     }
 
+    boolean hasResponded(NodeId node) {
+        return responses.containsKey(node);
+    }
+
     boolean hasStopped(NodeId node) {
         return responses.containsKey(node) && responses.get(node).stopped();
     }

@@ -127,7 +127,6 @@ class QuarantineTest {
 
             assertThat(survey.arePeersIntact()).isEqualTo(incomplete == 0);
         }
-        assertThat(survey.hasOlderMember()).isTrue();
     }
 
     @ParameterizedTest

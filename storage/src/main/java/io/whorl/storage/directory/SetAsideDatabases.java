@@ -13,10 +13,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The damaged databases that a node has set aside in order to start with an empty one. Each is a complete data directory
+ * The damaged databases that a node has set aside in order to start with an empty one. Each is a data directory
  * named {@code damaged-<number>} within the node's own.
  *
- * <p>Every change takes effect with one rename of a {@code rocks} directory, so a crash leaves no database in part.
+ * <p>Every change here takes effect with one rename of a {@code rocks} directory, so a crash leaves no database in part.
  */
 public final class SetAsideDatabases {
     private static final String PREFIX = "damaged-";
@@ -96,11 +96,6 @@ public final class SetAsideDatabases {
             }
         }
         return false;
-    }
-
-    /** Returns true if there is neither a database nor the remainder of one. */
-    public boolean isEmpty() {
-        return directories().isEmpty();
     }
 
     private static void deleteOneFile(Path path) throws IOException {

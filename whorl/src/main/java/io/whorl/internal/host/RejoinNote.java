@@ -22,9 +22,10 @@ import java.util.Optional;
  * @param cluster the id of the cluster
  * @param clusterName its name
  * @param address the member's own address
+ * @param lastRetirement the number of the latest actor retirement
  * @param peers the addresses of the other members, because the first node of a cluster may have no contact points
  */
-record RejoinNote(ClusterId cluster, String clusterName, Address address, List<Address> peers) {
+record RejoinNote(ClusterId cluster, String clusterName, Address address, long lastRetirement, List<Address> peers) {
     private static final String FILE = "REJOIN";
 
     /** Returns empty if the cluster needs this member's disk even while all other members respond. */
@@ -41,7 +42,12 @@ record RejoinNote(ClusterId cluster, String clusterName, Address address, List<A
         return state.member(self)
                 .filter(member -> member.status() != Member.MembershipStatus.REMOVED
                         && member.status() != Member.MembershipStatus.LEAVING)
-                .map(member -> new RejoinNote(state.id(), state.name(), member.address(), peers));
+                .map(member -> new RejoinNote(
+                        state.id(),
+                        state.name(),
+                        member.address(),
+                        state.retirement().retired().latestNumber(),
+                        peers));
     }
 
     static Optional<RejoinNote> read(Path database) {
@@ -52,16 +58,21 @@ record RejoinNote(ClusterId cluster, String clusterName, Address address, List<A
         ClusterId cluster = new ClusterId(in.i64());
         String name = in.text();
         Address address = Address.parse(in.text());
+        long lastRetirement = in.i64();
         List<Address> peers = new ArrayList<>();
         while (in.remaining() > 0) {
             peers.add(Address.parse(in.text()));
         }
-        return new RejoinNote(cluster, name, address, peers);
+        return new RejoinNote(cluster, name, address, lastRetirement, peers);
     }
 
     /** Returns false if the file could not be written. */
     boolean write(Path database) {
-        ByteWriter out = new ByteWriter().i64(cluster.value()).text(clusterName).text(address.toString());
+        ByteWriter out = new ByteWriter()
+                .i64(cluster.value())
+                .text(clusterName)
+                .text(address.toString())
+                .i64(lastRetirement);
         peers.forEach(peer -> out.text(peer.toString()));
         return SealedFile.write(database.resolve(FILE), out);
     }

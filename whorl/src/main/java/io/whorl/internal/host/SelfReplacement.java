@@ -14,7 +14,6 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.HostOptions;
-import io.whorl.storage.ManifestSeal;
 import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.SetAsideDatabases;
@@ -36,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * data ({@link LastCopyCheck}). A node that ends before it is admitted puts the database back.
  *
  * <p>The members cannot know of writes that only this node has. A database that still opens is therefore used until
- * the peers have its writes. One without a {@link ReplicatedMarker} is replaced, but never deleted.
+ * the peers have its writes. After the rebuild, only those files are deleted whose writes the cluster has.
  */
 public final class SelfReplacement {
     private static final Logger LOG = LoggerFactory.getLogger(SelfReplacement.class);
@@ -45,7 +44,6 @@ public final class SelfReplacement {
     private final Path directory;
     private final Path database;
     private final SetAsideDatabases setAside;
-    private final ReplicatedMarker replicated;
 
     /** Present if this incarnation has started in the place of a damaged member. */
     private Optional<RejoinNote> rejoining = Optional.empty();
@@ -53,6 +51,14 @@ public final class SelfReplacement {
     private Optional<RejoinNote> storedNote = Optional.empty();
     private ClusterState notedState;
     private boolean wasNotAdmitted;
+    private volatile boolean holdsRetirement = true;
+
+    /**
+     * A database that was set aside.
+     *
+     * @param lastRetirement the latest actor retirement in which its member is known to have taken part
+     */
+    public record DamagedDatabase(Path path, long lastRetirement) {}
 
     SelfReplacement(Config config, Path directory) {
         DataDirectory data = new DataDirectory(directory.toAbsolutePath().normalize());
@@ -60,7 +66,6 @@ public final class SelfReplacement {
         this.directory = directory;
         this.database = data.database();
         this.setAside = new SetAsideDatabases(data);
-        this.replicated = new ReplicatedMarker(database);
     }
 
     /**
@@ -71,9 +76,6 @@ public final class SelfReplacement {
     StorageEngine open(Supplier<Optional<Address>> address) {
         if (Files.notExists(database) && setAside.latest().isPresent()) {
             putBack(); // A crash has interrupted a move.
-        }
-        if (ManifestSeal.isOutdated(database)) {
-            new ReplicatedMarker(database).revoke(); // An older version does not maintain the marker.
         }
         StorageEngine engine;
         try {
@@ -104,9 +106,6 @@ public final class SelfReplacement {
         Optional<RejoinNote> note = damage.flatMap(any -> ownNote(address));
         boolean hasTriedHandOver = ReplacementMarker.HANDING_OVER.isIn(database);
         if (note.isEmpty() || wasNotAdmitted || !hasTriedHandOver) {
-            if (hasNoCluster(engine)) {
-                replicated.writeUnlessRevoked();
-            }
             if (damage.isPresent()) {
                 // Written in advance, because the damage may end this incarnation at any point.
                 ReplacementMarker.HANDING_OVER.write(database);
@@ -140,9 +139,7 @@ public final class SelfReplacement {
                 damage.getMessage());
         rejoining = Optional.of(note);
         try {
-            StorageEngine empty = openEngine();
-            replicated.writeUnlessRevoked();
-            return empty;
+            return openEngine();
         } catch (Throwable e) {
             try {
                 putBack();
@@ -167,7 +164,7 @@ public final class SelfReplacement {
                                         .distinct()
                                         .toList()))
                 .orElse(options)
-                .with(NodeOptions.ON_SOLE_COPY, replicated::revoke);
+                .with(NodeOptions.HOLDS_RETIREMENT, () -> holdsRetirement);
     }
 
     /** Returns the reason to stop the node, if its database has a file that cannot be repaired. */
@@ -181,9 +178,9 @@ public final class SelfReplacement {
                                         + " cannot be repaired. Check the disk. When the node starts again with the same directory and address, it is rebuilt from the other members"));
     }
 
-    /** Returns the marker of the database that is in use. */
-    public ReplicatedMarker replicated() {
-        return replicated;
+    /** Sets whether actor retirement has to wait, because it would hide which writes of a damaged database the cluster lacks. */
+    public void holdRetirement(boolean holds) {
+        holdsRetirement = holds;
     }
 
     /** Lets the next start replace the database. */
@@ -217,45 +214,19 @@ public final class SelfReplacement {
                         .isEmpty();
     }
 
-    /** Returns true if files of a damaged database still take space. */
-    public boolean hasDamagedFiles() {
-        return !setAside.isEmpty();
-    }
-
-    /** Gives up the damaged databases of a cluster that does not need them. */
-    public void discardDamaged(ClusterId cluster) throws IOException {
-        for (Path damaged : discardable(cluster)) {
-            LOG.info("Deleting the damaged database {}, whose data the other members have", damaged);
-            setAside.discard(damaged);
-        }
-    }
-
-    /** Leaves all damaged databases to the operator. */
-    public void keepDamaged() {
-        setAside.databases().forEach(damaged -> new ReplicatedMarker(damaged).revoke());
-        warnOfKeptDatabases();
-    }
-
-    /** Logs each damaged database that the node will not delete. */
-    public void warnOfKeptDatabases() {
-        setAside.databases().stream()
-                .filter(damaged -> !new ReplicatedMarker(damaged).exists())
-                .forEach(kept -> LOG.warn(
-                        "{} may have writes that no other member has, so it is kept. Delete it when you do not need it",
-                        kept.getParent()));
-    }
-
-    /** Returns true if {@link #discardDamaged} would give up a database. */
-    public boolean hasDiscardable(ClusterId cluster) {
-        return !discardable(cluster).isEmpty();
-    }
-
-    private List<Path> discardable(ClusterId cluster) {
+    /** Returns the databases of a cluster that were set aside, oldest first. */
+    public List<DamagedDatabase> damagedDatabases(ClusterId cluster) {
         return setAside.databases().stream()
-                .filter(damaged -> new ReplicatedMarker(damaged).exists())
-                .filter(damaged ->
-                        RejoinNote.read(damaged).map(RejoinNote::cluster).equals(Optional.of(cluster)))
+                .flatMap(damaged -> RejoinNote.read(damaged)
+                        .filter(note -> note.cluster().equals(cluster))
+                        .map(note -> new DamagedDatabase(damaged, note.lastRetirement()))
+                        .stream())
                 .toList();
+    }
+
+    /** See {@link SetAsideDatabases#discard}. */
+    public void discard(Path damaged) throws IOException {
+        setAside.discard(damaged);
     }
 
     /** See {@link SetAsideDatabases#deleteDiscardedFile}. */

@@ -1,11 +1,8 @@
 package io.whorl.internal.node;
 
 import io.whorl.core.node.Node;
-import io.whorl.core.shard.LaneStatus;
 import io.whorl.core.spi.Lane;
-import io.whorl.internal.host.ReplicatedMarker;
 import io.whorl.internal.host.SelfReplacement;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -60,24 +57,11 @@ final class DamagedNodeStop {
     }
 
     private void recordOutcome(boolean hasUnsharedWrites) {
-        node.monitor().collectStatus(new LaneResults<>(node.monitor(), lane, lanes -> {
-            if (hasUnsharedWrites) {
-                replacement.suspendHandOver();
-            } else {
-                updateMarker(lanes);
-                replacement.endHandOver();
-            }
-            onClosed.run();
-        }));
-    }
-
-    private void updateMarker(List<LaneStatus> lanes) {
-        ReplicatedMarker marker = replacement.replicated();
-        if (ReplacementMonitor.hasHints(node.monitor())) {
-            marker.revoke();
-        } else if (lanes.stream().allMatch(status -> status.quarantined().isEmpty())) {
-            marker.clearRevocation();
-            marker.writeUnlessRevoked();
+        if (hasUnsharedWrites) {
+            replacement.suspendHandOver();
+        } else {
+            replacement.endHandOver();
         }
+        onClosed.run();
     }
 }

@@ -95,7 +95,8 @@ final class NodeSupervisor {
         this.isRejoining = resources.configure(config).find(NodeOptions.REJOINS).isPresent();
         this.replacement = resources
                 .replacement()
-                .map(own -> new ReplacementMonitor(own, node, lane, damage -> onDamaged(own, damage)));
+                .map(own -> new ReplacementMonitor(
+                        own, node, lane, threads.named("cleanup"), damage -> onDamaged(own, damage)));
     }
 
     /** @throws StartFailedException if the protocol cannot start; the node is then closed */

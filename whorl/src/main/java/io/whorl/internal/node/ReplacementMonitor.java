@@ -8,25 +8,21 @@ import io.whorl.core.shard.LaneStatus;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.state.ClusterState;
-import io.whorl.core.state.RebalanceProgress;
 import io.whorl.internal.host.SelfReplacement;
-import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The part of a {@link SelfReplacement} that needs a running node. It begins the {@link DamagedNodeStop} when the cluster
- * can replace the node and has its writes, and deletes the damaged database afterwards. Runs on the cluster lane.
+ * can replace the node and has its writes, and the {@link DamagedFileCleanup} afterwards. Runs on the cluster lane.
  */
 final class ReplacementMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacementMonitor.class);
     private static final long POLL_NANOS = 1_000_000_000L;
-
-    /** Files are deleted one at a time, so that the lane stays responsive. */
-    private static final long DELETE_PAUSE_NANOS = 5_000_000L;
 
     /** Under constant writes, the peers may never be known to have all of them. */
     private static final int MAX_HAND_OVER_POLLS = 600;
@@ -36,19 +32,19 @@ final class ReplacementMonitor {
     private final SelfReplacement replacement;
     private final NodeMonitor node;
     private final ReplicaSurvey survey;
-    private final SoleCopyCheck soleCopies;
+    private final DamagedFileCleanup cleanup;
     private final Lane lane;
     private final Consumer<StorageException> stop;
-    private boolean hasDamagedFiles = true;
     private int handOverPolls;
     private int pollsForPeers;
     private volatile boolean started;
 
-    ReplacementMonitor(SelfReplacement replacement, Node node, Lane lane, Consumer<StorageException> stop) {
+    ReplacementMonitor(
+            SelfReplacement replacement, Node node, Lane lane, ThreadFactory threads, Consumer<StorageException> stop) {
         this.replacement = replacement;
         this.node = node.monitor();
         this.survey = node.dataReports().survey();
-        this.soleCopies = new SoleCopyCheck(replacement.replicated(), this.node, lane);
+        this.cleanup = new DamagedFileCleanup(replacement, this.node, survey, lane, threads);
         this.lane = lane;
         this.stop = stop;
     }
@@ -56,13 +52,14 @@ final class ReplacementMonitor {
     /** Called once the node is a member. */
     void start() {
         started = true;
-        replacement.warnOfKeptDatabases();
+        cleanup.start();
         noteState();
         lane.schedule(POLL_NANOS, this::poll);
     }
 
     /** Records the changes of the cluster since the last poll. Callable on any thread. */
     void onStopping(boolean isClosedByApplication) {
+        cleanup.stop();
         noteState();
         if (started && isClosedByApplication) {
             replacement.suspendHandOver();
@@ -76,16 +73,13 @@ final class ReplacementMonitor {
     private void poll() {
         ClusterState state = node.state().orElseThrow();
         boolean hasNote = replacement.note(state, node.id());
-        if (hasNote) {
-            soleCopies.runIfDue();
-        }
         Optional<StorageException> damage = hasNote ? replacement.damage() : Optional.empty();
         if (damage.isPresent() && isReplaceable()) {
             node.collectStatus(new LaneResults<>(node, lane, lanes -> stopIfHandedOver(lanes, damage.get())));
         } else {
             handOverPolls = 0;
             survey.withdrawStop();
-            lane.schedule(hasDamagedFiles && deleteDamagedFile(state) ? DELETE_PAUSE_NANOS : POLL_NANOS, this::poll);
+            lane.schedule(POLL_NANOS, this::poll);
         }
     }
 
@@ -96,7 +90,7 @@ final class ReplacementMonitor {
 
     /** A quarantined peer may need this node's replica for its rebuild, however long that takes. */
     private void stopIfHandedOver(List<LaneStatus> lanes, StorageException damage) {
-        boolean isAhead = hasHints(node) || lanes.stream().anyMatch(ReplacementMonitor::hasWritesToPassOn);
+        boolean isAhead = hasHints() || lanes.stream().anyMatch(ReplacementMonitor::hasWritesToPassOn);
         boolean mayStop = survey.requestStop() && isReplaceable();
         if (!mayStop && ++pollsForPeers == POLLS_BEFORE_WARNING) {
             LOG.warn(
@@ -110,7 +104,7 @@ final class ReplacementMonitor {
         }
     }
 
-    static boolean hasHints(NodeMonitor node) {
+    private boolean hasHints() {
         return node.hintBudget().targets().stream().anyMatch(target -> target.count() > 0);
     }
 
@@ -118,33 +112,5 @@ final class ReplacementMonitor {
     private static boolean hasWritesToPassOn(LaneStatus status) {
         return status.repair().stream()
                 .anyMatch(peer -> peer.ahead() > 0 && !status.quarantined().containsKey(peer.replica()));
-    }
-
-    private boolean deleteDamagedFile(ClusterState state) {
-        try {
-            hasDamagedFiles = replacement.hasDamagedFiles();
-            if (replacement.hasDiscardable(state.id())) {
-                // Polled from the admission on, because an older member may be upgraded during the rebuild.
-                boolean arePeersIntact = survey.arePeersIntact();
-
-                if (survey.hasOlderMember()) {
-                    replacement.keepDamaged(); // That member may have admitted this node without a survey.
-                } else if (arePeersIntact && mayDiscard(state)) {
-                    replacement.discardDamaged(state.id());
-                }
-            }
-            return replacement.deleteDiscardedFile();
-        } catch (IOException e) {
-            hasDamagedFiles = false;
-            LOG.warn("A damaged database cannot be deleted, and stays until the next start: {}", e.toString());
-            return false;
-        }
-    }
-
-    /** The damaged database stays until the rebuild has ended, unless the rebuild needs its space. An absent member may be damaged. */
-    private boolean mayDiscard(ClusterState state) {
-        return node.dataLosses().isEmpty()
-                && (RebalanceProgress.isStable(state) || node.isStorageFull())
-                && RebuildMonitor.allMembersReachable(node, state);
     }
 }

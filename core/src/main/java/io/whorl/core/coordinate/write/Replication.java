@@ -671,14 +671,8 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         if (reportWait != null) {
             reportWait.cancel();
         }
-        boolean reliesOnFallbacks = tally.reliesOnFallbacks();
-        if (reliesOnFallbacks) {
+        if (tally.reliesOnFallbacks()) {
             shard.meters().add(Counter.WRITES_WITH_FALLBACKS);
-        }
-        // A bounded bucket may lose any value.
-        if ((reliesOnFallbacks || tally.required() == 1)
-                && params.bucket().options().maxBytes().isEmpty()) {
-            shard.onSoleCopy();
         }
         quorumSequence = shard.lagThrottle().onQuorum();
         acceptsLateReports = localWrite.supersedesUpdates() && CoordinatorReports.mayComeLate(plan, tally);

@@ -27,7 +27,6 @@ import io.whorl.core.testing.WorldNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,27 +47,6 @@ class SloppyWriteTest {
         world.run(3_000);
         replicaNodes = TestPreferenceList.replicaNodes(nodes, bucket, "k");
         fallbacks = TestPreferenceList.fallbacks(nodes, bucket, "k");
-    }
-
-    @Test
-    void the_host_learns_of_each_acknowledged_write_that_may_be_in_no_other_replica() {
-        AtomicInteger soleCopies = new AtomicInteger();
-        WorldNode coordinator = replicaNodes.get(0);
-        coordinator.kill();
-        coordinator.options = config -> config.with(NodeOptions.ON_SOLE_COPY, soleCopies::incrementAndGet);
-        coordinator.start();
-        world.run(60_000);
-
-        world.until(write(coordinator, 2, Quorums.SLOPPY)::isDone);
-        assertThat(soleCopies).hasValue(0);
-
-        world.until(write(coordinator, 1, Quorums.SLOPPY)::isDone);
-        assertThat(soleCopies).hasValue(1);
-
-        replicaNodes.subList(1, 3).forEach(WorldNode::kill);
-        world.run(10);
-        world.until(write(coordinator, 2, Quorums.SLOPPY)::isDone);
-        assertThat(soleCopies).hasValue(2);
     }
 
     @Test

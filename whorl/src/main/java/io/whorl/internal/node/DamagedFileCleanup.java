@@ -1,0 +1,201 @@
+package io.whorl.internal.node;
+
+import io.whorl.core.cluster.ReplicaSurvey;
+import io.whorl.core.node.NodeMonitor;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.state.ClusterState;
+import io.whorl.core.state.RebalanceProgress;
+import io.whorl.core.transfer.ReplicatedWrites;
+import io.whorl.core.version.DotSet;
+import io.whorl.internal.host.SelfReplacement;
+import io.whorl.internal.host.SelfReplacement.DamagedDatabase;
+import io.whorl.storage.DatabaseFile;
+import io.whorl.storage.DatabaseFile.FileVerdict;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadFactory;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Deletes the databases that a {@link SelfReplacement} has set aside. It reads each file, and deletes it only if all replicas
+ * have just reported every write in it ({@link ReplicatedWrites}). Files that are partly unreadable go last, and only if no other
+ * file of their database is needed, because they may have the values of its dots.
+ *
+ * <p>A pass over all files consists of steps, each with fresh reports. Passes are repeated with growing pauses while a file is
+ * needed, since its writes may still be on their way to a replica. Runs on the cluster lane, and reads on a thread of its own.
+ */
+final class DamagedFileCleanup {
+    private static final Logger LOG = LoggerFactory.getLogger(DamagedFileCleanup.class);
+    private static final long POLL_NANOS = 1_000_000_000L;
+    private static final long STEP_NANOS = 10_000_000_000L;
+
+    /** Files are deleted one at a time, so that the lane stays responsive. */
+    private static final long DELETE_PAUSE_NANOS = 5_000_000L;
+
+    /** Together with their pauses, these passes take at least half a minute. */
+    private static final int PASSES_BEFORE_WARNING = 5;
+
+    private static final int MAX_PAUSE_DOUBLINGS = 10;
+
+    private final SelfReplacement replacement;
+    private final NodeMonitor node;
+    private final ReplicaSurvey survey;
+    private final Lane lane;
+    private final ThreadFactory threads;
+
+    /** The databases that the current pass has not finished, and the remaining files of the first. */
+    private final Deque<DamagedDatabase> databases = new ArrayDeque<>();
+
+    private final Deque<Path> files = new ArrayDeque<>();
+    private final Deque<Path> redundant = new ArrayDeque<>();
+    private boolean hasNeededFile;
+    private int passes;
+    private long nextPassAt;
+    private boolean wasStable;
+    private volatile boolean isStopped;
+
+    DamagedFileCleanup(
+            SelfReplacement replacement, NodeMonitor node, ReplicaSurvey survey, Lane lane, ThreadFactory threads) {
+        this.replacement = replacement;
+        this.node = node;
+        this.survey = survey;
+        this.lane = lane;
+        this.threads = threads;
+        this.nextPassAt = lane.nanoTime();
+    }
+
+    private interface FileTask {
+        void run() throws IOException;
+    }
+
+    void start() {
+        schedule(0, this::poll);
+    }
+
+    /** Callable on any thread. */
+    void stop() {
+        isStopped = true;
+    }
+
+    private void schedule(long delayNanos, FileTask task) {
+        lane.schedule(delayNanos, () -> {
+            try {
+                if (!isStopped) {
+                    task.run();
+                }
+            } catch (IOException | UncheckedIOException e) {
+                replacement.holdRetirement(false);
+                LOG.warn("A damaged database cannot be deleted, and stays until the next start: {}", e.toString());
+            }
+        });
+    }
+
+    private void poll() throws IOException {
+        if (redundant.isEmpty() ? replacement.deleteDiscardedFile() : Files.deleteIfExists(redundant.remove())) {
+            schedule(DELETE_PAUSE_NANOS, this::poll);
+            return;
+        }
+        ClusterState state = node.state().orElseThrow();
+        List<DamagedDatabase> remaining = replacement.damagedDatabases(state.id());
+        boolean isStable = RebalanceProgress.isStable(state);
+        if (isStable != wasStable) {
+            wasStable = isStable;
+            passes = 0;
+            nextPassAt = lane.nanoTime();
+        }
+        replacement.holdRetirement(!remaining.isEmpty() && (!isStable || passes < PASSES_BEFORE_WARNING));
+        if (remaining.isEmpty()) {
+            return;
+        }
+        if (lane.nanoTime() - nextPassAt < 0 || !mayDelete(state)) {
+            schedule(POLL_NANOS, this::poll);
+            return;
+        }
+        if (databases.isEmpty()) {
+            remaining.forEach(databases::push);
+        }
+        if (files.isEmpty()) {
+            files.addAll(DatabaseFile.list(databases.element().path()));
+            hasNeededFile = false;
+        }
+        node.findReplicatedDots(new LaneResults<>(node, lane, this::beginStep));
+    }
+
+    /** The files stay until the rebuild has ended, unless the rebuild needs their space. An absent member may be damaged. */
+    private boolean mayDelete(ClusterState state) {
+        return node.dataLosses().isEmpty()
+                && (wasStable || node.isStorageFull())
+                && RebuildMonitor.allMembersReachable(node, state)
+                && survey.arePeersIntact();
+    }
+
+    private void beginStep(List<Map<ReplicaId, DotSet>> reports) {
+        Map<ReplicaId, DotSet> dots = new TreeMap<>();
+        reports.forEach(dots::putAll);
+        // The rebuild reads every register from a majority. Before its end, registers go only if nothing else has made
+        // room.
+        boolean includesRegisters = wasStable || passes >= PASSES_BEFORE_WARNING - 1;
+        ReplicatedWrites writes = new ReplicatedWrites(
+                node.state().orElseThrow(), dots, databases.element().lastRetirement(), includesRegisters);
+        List<Path> candidates = List.copyOf(files);
+        threads.newThread(() -> examine(candidates, writes)).start();
+    }
+
+    /** Runs off the lane. */
+    private void examine(List<Path> candidates, ReplicatedWrites writes) {
+        long startedAt = lane.nanoTime();
+        List<FileVerdict> verdicts = new ArrayList<>();
+        for (Path file : candidates) {
+            try {
+                verdicts.add(DatabaseFile.examine(
+                        file, (space, key, value) -> !isStopped && writes.include(space, key, value)));
+            } catch (IOException | RuntimeException e) {
+                LOG.warn("{} cannot be examined, so it is kept for now: {}", file, e.toString());
+                verdicts.add(FileVerdict.NEEDED);
+            }
+            if (isStopped || lane.nanoTime() - startedAt >= STEP_NANOS) {
+                break;
+            }
+        }
+        schedule(0, () -> endStep(verdicts));
+    }
+
+    private void endStep(List<FileVerdict> verdicts) throws IOException {
+        for (FileVerdict verdict : verdicts) {
+            Path file = files.remove();
+            hasNeededFile |= verdict == FileVerdict.NEEDED;
+            if (verdict == FileVerdict.REDUNDANT) {
+                redundant.add(file);
+            }
+        }
+        if (files.isEmpty()) {
+            endDatabase(databases.remove().path());
+        }
+        if (databases.isEmpty()) {
+            nextPassAt = lane.nanoTime() + (POLL_NANOS << Math.min(++passes, MAX_PAUSE_DOUBLINGS));
+        }
+        poll();
+    }
+
+    private void endDatabase(Path database) throws IOException {
+        if (!hasNeededFile) {
+            LOG.info("Deleting the damaged database {}, whose data the other members have", database);
+            redundant.clear();
+            replacement.discard(database);
+        } else if (passes == PASSES_BEFORE_WARNING - 1) {
+            LOG.warn(
+                    "The files in {} may have writes that no other member has, so they are kept. Delete them when you do not need them",
+                    database.getParent());
+        }
+    }
+}
