@@ -36,7 +36,8 @@ import java.util.OptionalLong;
  * @param clusterLevel the level of the cluster; empty until the node belongs to one
  * @param supportedLevel the highest cluster level that this node supports. A node that supports only level 7 or lower
  *     leaves this and the three preceding components empty
- * @param purgeBlocked why the node cannot remove deleted data from its files; empty if it can
+ * @param purgeBlocked why the node cannot remove deleted data from its files, or expired values while it is short of
+ *     space; empty if it can
  */
 public record NodeStatus(
         String nodeId,

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -215,6 +216,11 @@ public final class AntiEntropy {
         });
         unshared.values().removeIf(DotSet::isEmpty);
         return unshared;
+    }
+
+    /** Returns why expired values stay although space is short; empty if none do. */
+    public Optional<String> sweepObstacle() {
+        return sweeps.obstacle();
     }
 
     private DotSet seenByPeers(ReplicaId id) {

@@ -5,11 +5,13 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.store.index.ExpiryIndex.DueKey;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -54,6 +56,9 @@ final class SweepScheduler {
 
     private static final long EARLY_PAUSE_NANOS = 2_000_000_000L;
 
+    /** How many keys of each replica are read to find out whether expired values are waiting. */
+    private static final int MAX_SAMPLED_KEYS = 8;
+
     private static final long NANOS_PER_MILLI = 1_000_000;
 
     private final ReplicaContext shard;
@@ -65,6 +70,7 @@ final class SweepScheduler {
     private final BooleanSupplier memoryNearlyFull;
     private boolean scheduled;
     private boolean hasSwept;
+    private Optional<String> obstacle = Optional.empty();
 
     /** When an early sweep last made a step; empty before the first. */
     private OptionalLong sweptEarlyAt = OptionalLong.empty();
@@ -150,6 +156,7 @@ final class SweepScheduler {
      */
     boolean sweepIfShortOfSpace() {
         if (!isShortOfSpace()) {
+            obstacle = Optional.empty();
             return false;
         }
         if (sweptEarlyAt.isEmpty() || shard.now() - sweptEarlyAt.getAsLong() >= EARLY_PAUSE_NANOS) {
@@ -158,12 +165,48 @@ final class SweepScheduler {
                     sweepEarly(local, null);
                 }
             }
+            obstacle = replicas.values().stream()
+                    .filter(this::retainsExpiredValues)
+                    .findFirst()
+                    .map(local -> describeObstacle(local.replica()));
         }
         return true;
     }
 
     boolean isShortOfSpace() {
         return memoryNearlyFull.getAsBoolean() || !shard.hasSpace();
+    }
+
+    /** Returns why expired values stay although space is short; empty if none do. */
+    Optional<String> obstacle() {
+        return obstacle;
+    }
+
+    private boolean retainsExpiredValues(LocalReplica local) {
+        Replica replica = local.replica();
+        if (!local.isRepairable() || !isTimeKnown() || !replica.bucket().expiresAsWholeRecord()) {
+            return false;
+        }
+        boolean waits = mustWaitForHints(replica)
+                || !isComplete(replica)
+                || !replica.maintenance().owed().isEmpty()
+                || (replica.bucket().options().counters() && !areSourcesReachable(replica));
+        return waits && replica.maintenance().hasOverdueRecords(sweepTime() - EARLY_GRACE_MILLIS, MAX_SAMPLED_KEYS);
+    }
+
+    private String describeObstacle(Replica replica) {
+        List<String> absent = shard.state().members().stream()
+                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
+                .map(Member::id)
+                .filter(member -> !shard.isReachable(member))
+                .map(shard.state()::describe)
+                .toList();
+        String subject = "the expired values of bucket '" + replica.bucket().name() + "' cannot be removed ";
+        return absent.isEmpty()
+                ? subject
+                        + "until all hints are delivered and the replicas have each other's writes. Free some space on the members that are full"
+                : subject + "while there is no response from " + String.join(" and ", absent)
+                        + ", which may have other writes of their keys. Start or remove the members that are down";
     }
 
     private void sweepEarly(LocalReplica local, DueKey from) {

@@ -133,6 +133,12 @@ final class ExpirySweeper {
                 .anyMatch(entry -> isWholeDue(store.records().head(entry.key()), now));
     }
 
+    /** Returns true if one of the next records to be checked, postponed or not, has expired as a whole over a minute ago. */
+    boolean isAnyWholeOverdue(long now, int maxEntries) {
+        return index.mayHaveExpired(now + MAX_POSTPONE_MINUTES * MINUTE_MILLIS, null, maxEntries).stream()
+                .anyMatch(entry -> isWholeDue(store.records().head(entry.key()), now));
+    }
+
     private void sweepSiblings(byte[] key, Record stored, long now, WriteBatch batch) {
         List<Sibling> remaining = new ArrayList<>(stored.siblings().size());
         for (Sibling sibling : stored.siblings()) {

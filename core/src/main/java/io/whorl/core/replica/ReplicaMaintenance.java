@@ -163,6 +163,11 @@ public final class ReplicaMaintenance {
         return steps.call(() -> sweeper.isAnyWholeDue(now, maxKeys));
     }
 
+    /** Like {@link #hasExpiredRecords}, but also finds the records whose removal a sweep has postponed. */
+    public boolean hasOverdueRecords(long now, int maxKeys) {
+        return steps.call(() -> sweeper.isAnyWholeOverdue(now, maxKeys));
+    }
+
     /**
      * Returns the earliest expiry of the values stored or recovered since the last sweep, in wall milliseconds, or
      * {@code Long.MAX_VALUE} if none expires.

@@ -7,6 +7,7 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.transfer.DrivenMoveStatus;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -24,6 +25,7 @@ import java.util.function.Predicate;
  * @param moves the slot moves that this lane drives
  * @param nanosSinceContact for each peer, the nanoseconds since anti-entropy last received a message from it
  * @param registers the replicas of registers that need an operator
+ * @param sweepObstacle why expired values stay although space is short
  */
 public record LaneStatus(
         int lane,
@@ -34,7 +36,8 @@ public record LaneStatus(
         List<RepairStatus> repair,
         List<DrivenMoveStatus> moves,
         SortedMap<NodeId, Long> nanosSinceContact,
-        RegisterHealth registers) {
+        RegisterHealth registers,
+        Optional<String> sweepObstacle) {
 
     public LaneStatus {
         quarantined = Collections.unmodifiableSortedMap(new TreeMap<>(quarantined));

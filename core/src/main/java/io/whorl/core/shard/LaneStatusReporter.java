@@ -59,7 +59,8 @@ final class LaneStatusReporter {
                 antiEntropy.status(),
                 moves,
                 new TreeMap<>(antiEntropy.nanosSinceLastMessage()),
-                registers.health());
+                registers.health(),
+                antiEntropy.sweepObstacle());
     }
 
     private int catchingUp() {

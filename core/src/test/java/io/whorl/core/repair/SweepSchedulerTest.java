@@ -12,6 +12,8 @@ import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +71,58 @@ class SweepSchedulerTest {
         world.run(50_000);
 
         assertThat(node.storage.entries(Space.RECORDS)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"counters, false", "waits for hints, false", "waits for a replica, true"})
+    void a_full_node_reports_the_member_for_which_expired_values_wait(String kind, boolean missesWrite) {
+        TestWorld world = new TestWorld(4);
+        List<WorldNode> nodes = world.cluster(3);
+        WorldNode full = nodes.get(0);
+        boolean isCounter = kind.equals("counters");
+        BucketOptions.Builder options = isCounter
+                ? BucketOptions.builder().counters()
+                : BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS);
+        BucketDefinition bucket =
+                full.bucket("b", (missesWrite ? options.expireAfter(Duration.ofMinutes(1)) : options).build());
+        String absent = nodes.get(2).node.monitor().id().toString();
+        if (missesWrite) {
+            nodes.get(2).kill();
+        }
+        long expiry = full.node.clock().lower() + 60_000;
+        Mutation write = isCounter ? Mutation.addition(1, expiry) : Mutation.put(WorldNode.bytes("v"), expiry);
+        full.write(bucket, "k", write, 0);
+        world.run(10_000);
+        if (!missesWrite) {
+            nodes.get(2).kill();
+        }
+        full.storage.full = true;
+        full.write(bucket, "k", write, 0);
+        world.run(100);
+        full.storage.full = false;
+        full.storage.onlyReserveLeft = true;
+        world.run(30_000);
+        assertThat(obstacles(world, full)).isEmpty();
+
+        for (int i = 0; i < 4; i++) {
+            world.run(100_000);
+            assertThat(obstacles(world, full))
+                    .singleElement()
+                    .asString()
+                    .contains("bucket 'b'", absent, "Start or remove");
+        }
+
+        nodes.get(2).start();
+        world.run(120_000);
+        assertThat(full.storage.entries(Space.RECORDS)).isEmpty();
+        assertThat(obstacles(world, full)).isEmpty();
+    }
+
+    private static List<String> obstacles(TestWorld world, WorldNode node) {
+        List<String> obstacles = new ArrayList<>();
+        node.node.monitor().collectStatus(status -> status.sweepObstacle().ifPresent(obstacles::add));
+        world.run(10);
+        return obstacles;
     }
 
     @Test

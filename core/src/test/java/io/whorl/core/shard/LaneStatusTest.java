@@ -8,6 +8,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +36,7 @@ class LaneStatusTest {
                 List.of(repair),
                 List.of(),
                 new TreeMap<>(Map.of(PEER, 0L)),
-                RegisterHealth.HEALTHY);
+                RegisterHealth.HEALTHY,
+                Optional.empty());
     }
 }

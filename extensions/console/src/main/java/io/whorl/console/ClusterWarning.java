@@ -156,8 +156,8 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
         status.purgeBlocked()
                 .ifPresent(reason -> warnings.add(new ClusterWarning(
                         false,
-                        status.address() + " lacks the space to remove deleted data from its files.",
-                        "Free some space, or enlarge the volume.")));
+                        status.address() + " cannot remove deleted or expired data.",
+                        "The node reports: " + reason + ".")));
         if (status.storageFull()) {
             warnings.add(new ClusterWarning(
                     true,

@@ -98,7 +98,10 @@ record StatusAssembler(
                 OptionalLong.of(node.moveBandwidth()),
                 state.stream().mapToInt(ClusterState::level).findFirst(),
                 OptionalInt.of(node.supportedLevel()),
-                node.purgeObstacle());
+                node.purgeObstacle()
+                        .or(() -> reports.stream()
+                                .flatMap(report -> report.sweepObstacle().stream())
+                                .findFirst()));
     }
 
     private List<DataLoss> losses(Optional<ClusterState> state, Collection<LaneStatus> reports) {
