@@ -2,6 +2,7 @@ package io.whorl.core.register;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.congestion.TransferWindow;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
@@ -37,7 +38,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
 
     private static final int MIN_BULK_BYTES = 1 << 10;
     private static final long BULK_RETRY_NANOS = 3_000_000_000L;
-    private static final int MAX_BULK_DOUBLINGS = 2;
+    private static final int MAX_BULK_RETRY_FACTOR = 4;
 
     private final RegisterContext context;
     private final RegisterSlots slots;
@@ -171,8 +172,8 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
      */
     private void resend(long now) {
         boolean isBulk = request.bytes() >= MIN_BULK_BYTES && isMajority();
-        long dueNanos = (BULK_RETRY_NANOS + TransferWindow.slowestTransferNanos(request.bytes()))
-                << Math.min(bulkRetries, MAX_BULK_DOUBLINGS);
+        long firstNanos = BULK_RETRY_NANOS + TransferWindow.slowestTransferNanos(request.bytes());
+        long dueNanos = Backoff.upToFactor(firstNanos, MAX_BULK_RETRY_FACTOR).delayAfter(bulkRetries);
         if (!isBulk || now - resentAt >= dueNanos) {
             bulkRetries += isBulk ? 1 : 0;
             resentAt = now;

@@ -154,7 +154,7 @@ final class RegisterScan implements RegisterRequestTable.ResponseListener {
                     Outcome.NOT_APPLIED,
                     0,
                     RegisterChange.majorityOf(slots),
-                    RegisterPartition.majorityLostMessage(id)));
+                    PartitionWriter.majorityLostMessage(id)));
             return true;
         }
         boolean hasQuorum = poll.isMajority();

@@ -157,7 +157,7 @@ public final class RegisterService {
     private void passToPartition(NodeId from, long incarnation, RegisterWriterRequest request, long deadlineNanos) {
         RegisterPartition partition = partitions.get(request.replica());
         if (partition != null) {
-            partition.onWriterRequest(from, incarnation, request, deadlineNanos);
+            partition.writer().onWriterRequest(from, incarnation, request, deadlineNanos);
         } else {
             String reason = "node " + context.self() + " has no replica of these registers";
             context.respond(

@@ -11,6 +11,7 @@ import io.whorl.internal.changes.GroupRegister.GroupSnapshot;
 import io.whorl.internal.changes.GroupState.GroupSeat;
 import io.whorl.internal.changes.GroupState.PartitionSpan;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.ChangeReservation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -52,9 +53,6 @@ final class GroupProtocol<K, V> {
     private static final long MIN_HANG_NANOS = 10_000_000_000L;
     private static final long RENEWAL_NANOS = 2_000_000_000L;
     private static final long SAVE_NANOS = 1_000_000_000L;
-
-    /** Losing for a shorter time costs less than reserving the register. */
-    private static final long MIN_CONTENTION_NANOS = 200_000_000L;
 
     /** How long a consumer keeps reserving the register after it has lost a write. */
     private static final long RESERVING_NANOS = 60_000_000_000L;
@@ -188,7 +186,7 @@ final class GroupProtocol<K, V> {
                 GroupState next = withProgress(plan);
                 seen = register.write(seen, next, remaining(deadline));
                 if (!seen.applied()) {
-                    if (platform.nanoTime() - startedAt >= MIN_CONTENTION_NANOS) {
+                    if (platform.nanoTime() - startedAt >= ChangeReservation.MIN_CONTENTION_NANOS) {
                         reservesUntil = platform.nanoTime() + RESERVING_NANOS;
                         seen = reserve(intent, deadline);
                     }

@@ -11,14 +11,12 @@ import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.transaction.RegisterAddress;
 import io.whorl.core.version.MalformedBytesException;
+import io.whorl.internal.request.ChangeReservation;
 import io.whorl.internal.request.RequestDispatcher;
-import io.whorl.internal.request.ReservationRenewer;
 import io.whorl.internal.request.WatchedCallback;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -37,12 +35,10 @@ public final class GroupRegister {
     private final RequestDispatcher requests;
     private final BucketDefinition bucket;
     private final String key;
+    private final ChangeReservation reservation;
 
     /** Completes when the last write has ended, even if its caller has stopped waiting; null before the first write. */
     private volatile CompletableFuture<Boolean> lastWrite;
-
-    /** Null unless the register is reserved. */
-    private ReservationRenewer reservation;
 
     /**
      * The register as a response has reported it.
@@ -62,6 +58,7 @@ public final class GroupRegister {
         this.requests = requests;
         this.bucket = bucket;
         this.key = followedBucket + SEPARATOR + group;
+        this.reservation = new ChangeReservation(requests, bucket, key.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Returns the register of a group, after creating {@link #BUCKET} if it does not exist. */
@@ -111,22 +108,12 @@ public final class GroupRegister {
      * for {@link #release}.
      */
     GroupSnapshot reserve(long waitedNanos, long timeoutNanos) {
-        if (reservation == null) {
-            reservation = ReservationRenewer.open(requests, waitedNanos);
-            reservation.add(Map.of(RegisterAddress.of(bucket.number(), key.getBytes(StandardCharsets.UTF_8)), bucket));
-        }
-        reservation.renewFor(timeoutNanos);
-        // A writer of an older release would hold back this consumer's own write, so it reserves for only a
-        // millisecond.
-        return send(RegisterOperationType.GET, GetPurpose.RESERVE_TO_CHANGE.code() + 1, null, timeoutNanos);
+        return send(reservation.reserve(waitedNanos, timeoutNanos), timeoutNanos);
     }
 
     /** Ends the reservation, if there is one. */
     void release() {
-        if (reservation != null) {
-            reservation.close();
-            reservation = null;
-        }
+        reservation.release();
     }
 
     /** Writes the group, if the register is still as it was seen. Otherwise returns its current state. */
@@ -138,9 +125,13 @@ public final class GroupRegister {
 
     private GroupSnapshot send(RegisterOperationType type, long expected, byte[] value, long timeoutNanos) {
         long operationId = requests.platform().randomUuid().getMostSignificantBits();
-        RegisterRequest request = new RegisterRequest(
-                new RegisterOperation(key.getBytes(StandardCharsets.UTF_8), type, expected, operationId, value, false)
-                        .withPriority(reservation == null ? 0 : reservation.priority()));
+        RegisterOperation operation =
+                new RegisterOperation(key.getBytes(StandardCharsets.UTF_8), type, expected, operationId, value, false);
+        return send(reservation.prioritize(operation), timeoutNanos);
+    }
+
+    private GroupSnapshot send(RegisterOperation operation, long timeoutNanos) {
+        RegisterRequest request = new RegisterRequest(operation);
         RegisterResult result;
         try {
             result = requests.awaitWithin(
@@ -150,7 +141,7 @@ public final class GroupRegister {
                             bucket,
                             request,
                             CoordinatorOptions.of(0, timeoutNanos),
-                            value == null ? callback : watch(callback)));
+                            operation.value() == null ? callback : watch(callback)));
         } catch (BucketMismatchException e) {
             throw new BucketMismatchException(
                     "group '" + key + "' has lost its positions in bucket '" + BUCKET + "': " + e.getMessage());

@@ -8,21 +8,18 @@ import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
-import io.whorl.core.register.GetPurpose;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterReservations;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.request.Gateway;
-import io.whorl.core.transaction.RegisterAddress;
 import io.whorl.internal.platform.Platform;
-import io.whorl.internal.request.ReservationRenewer;
+import io.whorl.internal.request.ChangeReservation;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;
 import io.whorl.internal.update.KeyUpdate;
 import io.whorl.internal.update.UpdateStep;
 import io.whorl.internal.update.UpdateStep.ReturnStep;
 import io.whorl.internal.update.UpdateStep.SendStep;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -41,8 +38,6 @@ import java.util.function.Function;
  * @param <R> the result of the update
  */
 final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
-    /** Losing for a shorter time costs less than reserving the register. */
-    private static final long MIN_CONTENTION_NANOS = 200_000_000L;
 
     private final RegisterOps<K, V> ops;
     private final Platform platform;
@@ -52,11 +47,9 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
     private final Function<Change<V>, R> toResult;
     private final BiFunction<RuntimeException, RegisterOperation, RuntimeException> toFailure;
     private final long deadline;
+    private final ChangeReservation reservation;
     private UpdateTurn turn;
     private long begunAt;
-
-    /** Null until the update reserves the register. */
-    private ReservationRenewer reservation;
 
     /** The state of the register in the last response. */
     private Optional<Held<V>> current = Optional.empty();
@@ -100,6 +93,7 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
         this.edit = edit;
         this.toResult = toResult;
         this.read = ops.readRequest(key).precedingChange();
+        this.reservation = new ChangeReservation(ops.requests(), ops.bucket(), read.key());
         this.deadline = platform.nanoTime() + ops.timeoutNanos();
     }
 
@@ -123,38 +117,25 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
             contended = true;
             long lostNanos = platform.nanoTime() - begunAt;
             if (isWorthReserving(lostNanos)) {
-                return Optional.of(reserve(lostNanos));
+                return Optional.of(reservation.reserve(lostNanos, deadline - platform.nanoTime()));
             }
         }
-        if (reservation != null) {
-            reservation.renewFor(0);
-        }
+        reservation.stopRenewing();
         return turn.callFunction(() -> callFunction(result.value()));
     }
 
     /** Reserving takes another round trip, for which an update near its deadline has no time. */
     private boolean isWorthReserving(long lostNanos) {
-        return lostNanos >= MIN_CONTENTION_NANOS
+        return lostNanos >= ChangeReservation.MIN_CONTENTION_NANOS
                 && functionNanos < RegisterReservations.LEASE_NANOS
-                && (reservation != null || lostNanos < deadline - platform.nanoTime());
-    }
-
-    /** Returns a get that is answered once the older callers have written. */
-    private RegisterOperation reserve(long ageNanos) {
-        if (reservation == null) {
-            reservation = ReservationRenewer.open(ops.requests(), ageNanos);
-            reservation.add(Map.of(RegisterAddress.of(ops.bucket().number(), read.key()), ops.bucket()));
-        }
-        reservation.renewFor(deadline - platform.nanoTime());
-        // A writer of an older release would hold back this update's own write, so it reserves for only 1 ms.
-        return reservation.get(read.key(), GetPurpose.RESERVE_TO_CHANGE.code() + 1);
+                && (reservation.isOpen() || lostNanos < deadline - platform.nanoTime());
     }
 
     private Optional<RegisterOperation> callFunction(byte[] stored) {
         long startedAt = platform.nanoTime();
         Optional<RegisterOperation> change = edit.change(current, stored);
         functionNanos = platform.nanoTime() - startedAt;
-        return reservation == null ? change : change.map(write -> write.withPriority(reservation.priority()));
+        return change.map(reservation::prioritize);
     }
 
     /** Returns the exception for a retried update that has no value to return. */
@@ -183,9 +164,7 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
 
     @Override
     public void end() {
-        if (reservation != null) {
-            reservation.close();
-        }
+        reservation.release();
     }
 
     /** Sends one request. A failure is not retried. */
