@@ -10,16 +10,18 @@ import io.whorl.api.Codec;
 import io.whorl.api.IndexField;
 import io.whorl.api.Registers;
 import io.whorl.backup.Backup;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.support.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Uses transactions, expiring registers and an index next to a node and a client of the last release without them (T8). */
+/** Uses transactions, expiring registers and an index next to a node and a client of older releases (T8). */
 @Tag("slow")
 class TransactionsAfterUpgradeTest {
     private static final int ABORTED_ATTEMPTS = 40;
@@ -64,6 +66,52 @@ class TransactionsAfterUpgradeTest {
                 older.kill();
             }
         }
+    }
+
+    @Test
+    void a_client_without_spare_gates_keeps_transferring_through_the_upgrade_that_raises_the_level() throws Exception {
+        try (ProcessCluster cluster = new ProcessCluster(2, directory)) {
+            cluster.connectDirectly();
+            cluster.setClassPath(1, ReleasedVersion.FOURTH.classPath());
+            cluster.startUntilServing(0, 1);
+            ChildProcess older = null;
+            try (WhorlClient connected = TransferProcess.connect(cluster.contactPoints(), Waits.LIMIT)) {
+                TransferProcess bank = new TransferProcess(connected);
+                older = ChildProcess.start(
+                        List.of(),
+                        ReleasedVersion.FOURTH.classPathWithTests(),
+                        TransferProcess.class.getName(),
+                        "older",
+                        cluster.contactPoints());
+                assertTransfers(older);
+                assertThat(level(connected)).hasValue(ClusterLevel.TRANSACTIONS);
+
+                cluster.close(1);
+                cluster.setClassPath(1, ClassDataArchive.INSTANCE.classPath());
+                cluster.startUntilServing(1);
+                await("the level is raised").ignoreExceptions().untilAsserted(() -> {
+                    connected.node(connected.members().get(0).nodeId()).rebalance();
+                    assertThat(level(connected)).hasValue(ClusterLevel.SPARE_GATES);
+                });
+
+                assertTransfers(older);
+                assertThat(bank.sum(0)).isZero();
+            } finally {
+                if (older != null) {
+                    older.kill();
+                }
+            }
+        }
+    }
+
+    private static OptionalInt level(WhorlClient client) {
+        return client.node(client.members().get(0).nodeId()).status().clusterLevel();
+    }
+
+    private static void assertTransfers(ChildProcess client) {
+        client.send("transfer 10");
+        assertThat(client.expect("transferred")).isEqualTo("transferred []");
+        client.send("throttle");
     }
 
     private void createIndex() {

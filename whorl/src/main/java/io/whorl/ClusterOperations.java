@@ -110,10 +110,14 @@ public interface ClusterOperations extends ClusterPlans {
 
     /**
      * Spreads the replicas evenly over the zones, if an older version has placed them otherwise. That raises the cluster
-     * to level 8. Any other change of the members has the same effect on the replicas. Does nothing if they are spread
+     * to level 8. Any other change of the members has the same effect on the replicas. Moves nothing if they are spread
      * evenly already.
      *
-     * @throws ChangeRefusedException if the level must be raised, but a member is down or does not support it
+     * <p>A cluster that uses transactions is also raised to level 9, at which they do not all depend on one partition. That
+     * rules out a rollback to an older version. While a member is down or older, or a backup pauses transactions, the node
+     * logs a warning instead.
+     *
+     * @throws ChangeRefusedException if the level must be raised to 8, but a member is down or does not support it
      */
     default void rebalance() {
         throw new UnsupportedOperationException(getClass().getName() + " cannot rebalance the zones");

@@ -33,8 +33,10 @@ import org.junit.jupiter.api.Test;
 class TransactionAvailabilityTest {
     private World world;
     private SimulatedCluster cluster;
+    private int supportedLevel;
 
-    private void run(int supportedLevel, World.Task script) {
+    private void run(int initialLevel, World.Task script) {
+        supportedLevel = initialLevel;
         VirtualTime.run(started -> {
             world = started;
             cluster = world.cluster("simulated")
@@ -136,6 +138,51 @@ class TransactionAvailabilityTest {
             world.sleep(Duration.ofMinutes(1));
 
             assertThat(transfer(stopMajorityOfGate())).isEqualTo(2);
+        });
+    }
+
+    private void upgrade(int... nodes) throws InterruptedException {
+        supportedLevel = ClusterLevel.LATEST;
+        for (int node : nodes) {
+            cluster.stop(node);
+        }
+        cluster.startAll();
+        cluster.awaitReady();
+        cluster.settle();
+    }
+
+    private int levelSoon() throws InterruptedException {
+        world.sleep(Duration.ofSeconds(2));
+        return cluster.registry().newestState().orElseThrow().level();
+    }
+
+    @Test
+    void an_upgraded_cluster_gets_spare_gates_from_a_rebalance_after_its_last_member() {
+        run(ClusterLevel.TRANSACTIONS, () -> {
+            upgrade(0, 1, 2, 3);
+            cluster.node(0).rebalance();
+            upgrade(4);
+            transfer(cluster.node(0));
+            assertThat(levelSoon()).isEqualTo(ClusterLevel.TRANSACTIONS);
+
+            cluster.node(0).rebalance();
+
+            assertThat(transfer(stopMajorityOfGate())).isEqualTo(2);
+        });
+    }
+
+    @Test
+    void the_level_is_not_raised_while_the_gate_is_closed() {
+        run(ClusterLevel.TRANSACTIONS, () -> {
+            upgrade(0, 1, 2, 3, 4);
+            TransactionGate gate = closeGate();
+            cluster.node(0).rebalance();
+            assertThat(levelSoon()).isEqualTo(ClusterLevel.TRANSACTIONS);
+
+            assertThat(gate.open()).isTrue();
+            cluster.node(0).rebalance();
+
+            assertThat(levelSoon()).isEqualTo(ClusterLevel.SPARE_GATES);
         });
     }
 

@@ -2,6 +2,7 @@ package io.whorl.internal.admin;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.ChangeRefusedException;
+import io.whorl.api.QuorumUnavailableException;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.LivenessMessage.PeerStatus;
 import io.whorl.core.node.NodeMonitor;
@@ -19,9 +20,15 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Validates the cluster changes that an operator requests, and then proposes them to the voters. */
 public final class ClusterAdmin {
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterAdmin.class);
+    private static final String SINGLE_GATE =
+            "All transactions still depend on one partition; run 'whorl rebalance' again later: {}";
+
     private final NodeMonitor node;
     private final RequestDispatcher requests;
     private final ClusterChanges changes;
@@ -52,9 +59,29 @@ public final class ClusterAdmin {
     }
 
     public void rebalance() {
+        ClusterState state = changes.newestState();
         // The change raises the level, which a ring that is even already does not justify.
-        if (changes.newestState().after(new ClusterChange.Rebalance()).verdict() == ClusterChange.APPLIED) {
+        if (state.after(new ClusterChange.Rebalance()).verdict() == ClusterChange.APPLIED) {
             changes.submit("rebalancing the zones", new ClusterChange.Rebalance());
+        }
+        if (state.level() < ClusterLevel.SPARE_GATES) {
+            state.transactionBucket().ifPresent(this::enableSpareGates);
+        }
+    }
+
+    /**
+     * A member of an older release closes no spare gate, and its backup may outlast its upgrade, so the gate must be open. A
+     * rebalance of the zones succeeds without this level.
+     */
+    private void enableSpareGates(BucketDefinition records) {
+        try {
+            if (changes.isGateClosed(records)) {
+                LOG.warn(SINGLE_GATE, "a backup is pausing transactions");
+            } else {
+                changes.submit("raising the cluster level", new ClusterChange.RaiseLevel(ClusterLevel.SPARE_GATES));
+            }
+        } catch (ChangeRefusedException | QuorumUnavailableException e) {
+            LOG.warn(SINGLE_GATE, e.getMessage());
         }
     }
 

@@ -2,10 +2,17 @@ package io.whorl.internal.admin;
 
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.core.cluster.ChangeSubmitter;
+import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.node.NodeMonitor;
+import io.whorl.core.register.GetPurpose;
+import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterResult;
+import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.request.RequestDispatcher;
@@ -54,6 +61,17 @@ public final class ClusterChanges {
     public ClusterState submit(String description, ClusterChange change) {
         return requests.await(
                 description, timeoutNanos, (gateway, callback) -> admin.change(change, timeoutNanos, callback));
+    }
+
+    /** Returns true if a backup has closed the gate in the given bucket of transaction records. */
+    boolean isGateClosed(BucketDefinition records) {
+        RegisterRequest get = new RegisterRequest(new RegisterOperation(
+                TransactionBucket.gateKey(), RegisterOperationType.GET, GetPurpose.PLAIN.code(), 1, null, false));
+        RegisterResult gate = requests.await(
+                "looking for a backup",
+                timeoutNanos,
+                (gateway, callback) -> gateway.submit(records, get, CoordinatorOptions.of(0, timeoutNanos), callback));
+        return gate.value() != null;
     }
 
     /** Starts a new lineage of cluster states with only these members, and waits until that is done. */
