@@ -420,8 +420,9 @@ class ConsumerGroupTest {
             putAll("first");
             world.await("the handler blocks", () -> hung.isBlocked);
 
-            startIndexer().subscription.awaitCurrent(LIMIT);
-            assertThat(sink).hasSize(KEYS);
+            startIndexer();
+            world.sleep(Duration.ofSeconds(20));
+            assertThat(sink).as("all keys but that of the call").hasSize(KEYS - 1);
             assertThat(hung.subscription.lag()).isGreaterThan(Duration.ofSeconds(5));
 
             hung.release.complete(null);
@@ -430,6 +431,60 @@ class ConsumerGroupTest {
             hung.subscription.awaitCurrent(LIMIT);
             assertThat(sink.values()).containsOnly("second");
             assertThat(hung.events).hasSizeGreaterThan(KEYS / 4);
+        });
+    }
+
+    private enum HangEnd {
+        CALL_RETURNS,
+        CONSUMER_CLOSES,
+        PROCESS_DIES
+    }
+
+    @Tag("slow")
+    @Tag("background")
+    @ParameterizedTest
+    @EnumSource
+    void a_key_that_hangs_every_handler_stops_one_consumer_and_no_other_key(HangEnd end) {
+        run(() -> {
+            List<Indexer> all = List.of(startIndexer(), startIndexer());
+            all.get(0).subscription.awaitCurrent(LIMIT);
+            all.forEach(indexer -> indexer.blocksOn = event -> event instanceof KeyEvent.Changed<String, String> changed
+                    && changed.key().equals("poison"));
+            products.put("poison", "first");
+            world.sleep(Duration.ofSeconds(1));
+            putAll("value");
+            products.put("poison", "second");
+            world.sleep(Duration.ofSeconds(70));
+
+            assertThat(sink).hasSize(KEYS);
+            List<Indexer> hung =
+                    all.stream().filter(indexer -> indexer.isBlocked).toList();
+            assertThat(hung).hasSize(1);
+
+            all.forEach(indexer -> indexer.blocksOn = event -> false);
+            switch (end) {
+                case CALL_RETURNS -> hung.get(0).release.complete(null);
+                case CONSUMER_CLOSES -> hung.get(0).subscription.close();
+                case PROCESS_DIES -> hung.get(0).machine.crash(false);
+            }
+            all.get(1 - all.indexOf(hung.get(0))).subscription.awaitCurrent(LIMIT);
+            assertThat(sink).containsEntry("poison", "second");
+        });
+    }
+
+    @Tag("slow")
+    @Tag("background")
+    @Test
+    void a_call_that_is_only_slow_is_not_passed_around_for_ever() {
+        run(() -> {
+            List<Indexer> all = List.of(startIndexer(), startIndexer());
+            all.get(0).subscription.awaitCurrent(LIMIT);
+            all.forEach(indexer -> indexer.timePerChange = Duration.ofSeconds(38));
+            products.put("report", "value");
+
+            all.get(0).subscription.awaitCurrent(Duration.ofMinutes(4));
+
+            assertThat(sink).containsOnlyKeys("report");
         });
     }
 

@@ -34,6 +34,7 @@ import org.slf4j.LoggerFactory;
  *   <li>If that call has ended after the partitions were lost, the consumer asks for its key to be delivered again. It claims
  *       nothing before that, so its handler has one call at a time.
  *   <li>If the call hangs, the consumer gives up its seat until the call has ended, so that the others share its target.
+ *       They put off the key of that call ({@link BusyKeys}). A hanging call starts these steps even if no target changes.
  * </ol>
  *
  * <p>On a slow network, a distant consumer would lose every compare-and-set, and then its lease. A consumer that has lost a slow
@@ -109,6 +110,12 @@ final class GroupProtocol<K, V> {
      * would unseat each other for ever. The time therefore doubles after each return, until a share ends promptly.
      */
     private long hangNanos = MIN_HANG_NANOS;
+
+    /**
+     * After a call of this length, the consumer leaves its partitions to the others. That makes the call late, so it is repeated.
+     * The time doubles whenever that happens, so that a call which is only slow ends in time at last.
+     */
+    private long maxCallNanos = 3 * MIN_HANG_NANOS;
 
     // The lag that a new stream inherits.
     private volatile long behindSince;
@@ -208,8 +215,8 @@ final class GroupProtocol<K, V> {
 
     private void warnOfHungCall(String event) {
         LOG.warn(
-                "The handler of {} has not returned from {} for {} s. The consumer's other keys wait, and a consumer"
-                        + " that takes over may hang on the same event. Give the handler a timeout, or correct the value",
+                "The handler of {} has not returned from {} for {} s. The consumer's other keys wait until another"
+                        + " consumer takes them over. Give the handler a timeout, or correct the value",
                 description,
                 event,
                 MIN_HANG_NANOS / 1_000_000_000L);
@@ -292,7 +299,7 @@ final class GroupProtocol<K, V> {
         GroupPlan plan = share == null
                 ? new GroupPlan(released(group), false, PartitionSpan.NONE, List.of())
                 : planShare(group, intent);
-        group = plan.state();
+        group = withBusyKey(plan.state(), intent);
         PartitionSpan claimed = PartitionSpan.NONE;
         if (group.seat(id).filter(seat -> seat.owned().size() == 0).isPresent()) {
             if (!wantsSeat) {
@@ -303,6 +310,16 @@ final class GroupProtocol<K, V> {
             }
         }
         return new GroupPlan(group, plan.endsShare(), claimed, plan.positions());
+    }
+
+    /** A consumer that is closed lets another one try its key, because its call may never end. */
+    private GroupState withBusyKey(GroupState group, Intent intent) {
+        Optional<byte[]> key = share == null || intent != Intent.STAY
+                ? Optional.empty()
+                : share.lease().keyOfLateCall();
+        return key.isPresent()
+                ? BusyKeys.marked(group, id, key.get(), share.clusterMillis())
+                : BusyKeys.unmarked(group, id, platform);
     }
 
     /** Keeps or releases the present share, and stops its stream if needed. */
@@ -317,6 +334,11 @@ final class GroupProtocol<K, V> {
         if (intent != Intent.STAY
                 || !share.isOfEpoch(stored)
                 || !stored.target(id).equals(share.span())) {
+            share.stop();
+        } else if (!share.isStopped()
+                && stored.seats().size() > 1
+                && share.lease().isInCallFor(maxCallNanos)) {
+            maxCallNanos *= 2;
             share.stop();
         }
         boolean isDrained = share.lease().isDrained();

@@ -79,6 +79,7 @@ final class GroupShare<K, V> {
 
     /** @param isFirst whether no consumer has handled anything before, so that no {@code Missed} is needed */
     void start(GroupState group, boolean isFirst) {
+        lease.putOff(BusyKeys.of(group, clusterMillis()));
         stream.startUnchecked(isFirst ? Optional.empty() : Optional.of(group.progress()));
     }
 
@@ -103,11 +104,15 @@ final class GroupShare<K, V> {
 
     /** Starts on the redeliveries and the barrier that the group asks for. */
     void serve(GroupState group) {
+        long clusterMillis = clusterMillis();
+        lease.putOff(BusyKeys.of(group, clusterMillis));
         Set<Long> listed = group.redeliveries().stream().map(Redelivery::id).collect(Collectors.toSet());
         requestedRedeliveries.retainAll(listed);
         handledRedeliveries.retainAll(listed);
         for (Redelivery entry : group.redeliveries()) {
-            if (span.contains(bucket.partitionOf(entry.key())) && requestedRedeliveries.add(entry.id())) {
+            if (span.contains(bucket.partitionOf(entry.key()))
+                    && !BusyKeys.isMark(entry, clusterMillis)
+                    && requestedRedeliveries.add(entry.id())) {
                 stream.redeliver(entry.key(), () -> {
                     handledRedeliveries.add(entry.id());
                     onProgress.run();
@@ -118,6 +123,10 @@ final class GroupShare<K, V> {
         if (requestedBarrier.getAndSet(barrier) < barrier) {
             stream.feed().schedule(0, () -> pursue(barrier));
         }
+    }
+
+    long clusterMillis() {
+        return bucket.requests().node().clusterMillis();
     }
 
     private void pursue(long barrier) {

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  * @param barrier increases with each call of {@code awaitCurrent}
  * @param progress the group's keys, and the position of each partition
  * @param seats the consumers, in the order of their arrival. Their ranges do not overlap
- * @param redeliveries the keys that a former owner has handled late, and failing keys that a position may cover
+ * @param redeliveries the keys that a former owner has handled late, failing keys that a position may cover, and
+ *     the marks of {@link BusyKeys}
  */
 public record GroupState(
         long id, long epoch, long barrier, ChangeToken progress, List<GroupSeat> seats, List<Redelivery> redeliveries) {

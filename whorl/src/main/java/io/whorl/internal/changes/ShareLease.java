@@ -1,9 +1,11 @@
 package io.whorl.internal.changes;
 
 import io.whorl.core.register.LockLease;
+import io.whorl.core.version.ByteKey;
 import io.whorl.internal.QuotedKey;
 import io.whorl.internal.platform.Platform;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +20,7 @@ final class ShareLease implements DeliveryGate {
 
     // Guarded by this object's monitor.
     private final LockLease lease;
+    private Set<ByteKey> busyKeys = Set.of();
     private boolean stopped;
     private boolean givenUp;
     private boolean inCall;
@@ -42,7 +45,7 @@ final class ShareLease implements DeliveryGate {
                 LOG.debug("The handler of a group has left its thread interrupted");
             }
         }
-        if (stopped) {
+        if (stopped || (key != null && !busyKeys.isEmpty() && busyKeys.contains(new ByteKey(key)))) {
             return false;
         }
         inCall = true;
@@ -79,6 +82,11 @@ final class ShareLease implements DeliveryGate {
         }
     }
 
+    /** Admits no call for these {@link BusyKeys}. The stream retries them like keys for which the handler has thrown. */
+    synchronized void putOff(Set<ByteKey> keys) {
+        busyKeys = keys;
+    }
+
     /** Admits no further call. The lease continues for the one in progress. */
     synchronized void stop() {
         stopped = true;
@@ -108,9 +116,19 @@ final class ShareLease implements DeliveryGate {
         }
     }
 
+    /** Returns true if a call has been running for the given time. */
+    synchronized boolean isInCallFor(long nanos) {
+        return inCall && platform.nanoTime() - lastCallStartedAt >= nanos;
+    }
+
+    /** Returns the key of a call that is still running although the lease was given up. */
+    synchronized Optional<byte[]> keyOfLateCall() {
+        return inCall && givenUp ? Optional.ofNullable(lastKey) : Optional.empty();
+    }
+
     /** Describes the event of a call that has been running for the given time. Does so once for each call. */
     synchronized Optional<String> takeHungCall(long nanos) {
-        if (!inCall || isLastCallReported || platform.nanoTime() - lastCallStartedAt < nanos) {
+        if (isLastCallReported || !isInCallFor(nanos)) {
             return Optional.empty();
         }
         isLastCallReported = true;
