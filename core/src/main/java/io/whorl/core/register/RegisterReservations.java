@@ -32,6 +32,9 @@ import java.util.function.Consumer;
  *       next plain change overtakes the younger transactions, so that they cannot starve its caller.
  * </ul>
  *
+ * <p>A client that may not write the register gets a <em>weak</em> reservation. It holds up only the callers that arrive after it,
+ * and ends when one of them has used a quarter of its timeout.
+ *
  * <p>A reservation ends when its transaction changes the register or releases it, or when it is not renewed. It only delays
  * requests and fails attempts, so safety does not depend on it, and a new writer starts without reservations.
  *
@@ -41,6 +44,9 @@ import java.util.function.Consumer;
 public final class RegisterReservations {
     /** The priority of a transaction that has reserved nothing. */
     public static final long YOUNGEST = Long.MAX_VALUE;
+
+    /** A priority is the cluster's time in milliseconds, followed by this many random bits that break ties. */
+    public static final int RANDOM_BITS = 20;
 
     /** A reservation ends if it is not renewed for this long, because its caller may have died. */
     public static final long LEASE_NANOS = 1_000_000_000L;
@@ -53,6 +59,8 @@ public final class RegisterReservations {
 
     private static final long NO_PRIORITY = 0;
 
+    private static final long MAX_WEAK_WAIT_NANOS = MAX_WAIT_NANOS / 2;
+
     private final RegisterContext context;
     private final Map<ByteKey, ReservedRegister> registers = new TreeMap<>();
 
@@ -64,10 +72,10 @@ public final class RegisterReservations {
     void admit(RegisterWriterRequest request, Runnable execute, Consumer<RegisterWriterResponse> respond) {
         GetPurpose purpose = GetPurpose.of(request.type(), request.expected());
         boolean hasPriority = request.priority() != NO_PRIORITY;
-        if (purpose == GetPurpose.RESERVE_TO_CHANGE || hasPriority && purpose == GetPurpose.RESERVE_TO_READ) {
+        if (purpose == GetPurpose.RESERVE_TO_CHANGE || hasPriority && purpose.reserves()) {
             registers
                     .computeIfAbsent(new ByteKey(request.key()), ReservedRegister::new)
-                    .onReserve(request, purpose == GetPurpose.RESERVE_TO_CHANGE, execute, respond);
+                    .onReserve(request, purpose, execute, respond);
             return;
         }
         ReservedRegister register = registers.isEmpty() ? null : registers.get(new ByteKey(request.key()));
@@ -120,6 +128,7 @@ public final class RegisterReservations {
         long arrival;
 
         boolean isExclusive;
+        boolean isWeak;
         long endsAt;
     }
 
@@ -155,10 +164,11 @@ public final class RegisterReservations {
 
         void onReserve(
                 RegisterWriterRequest request,
-                boolean isExclusive,
+                GetPurpose purpose,
                 Runnable execute,
                 Consumer<RegisterWriterResponse> respond) {
             long priority = request.priority();
+            boolean isExclusive = purpose == GetPurpose.RESERVE_TO_CHANGE;
             Reservation reservation = byPriority.get(priority);
             if (reservation == null) {
                 reservation = new Reservation();
@@ -170,14 +180,14 @@ public final class RegisterReservations {
                 renew(priority);
             }
             reservation.isExclusive = isExclusive;
+            reservation.isWeak = purpose == GetPurpose.RESERVE_WEAKLY;
             // The sender repeats a rejected get, and the reservation keeps its place meanwhile.
-            executeOrHold(
-                    new WaitingRequest(
-                            false,
-                            () -> byPriority.containsKey(priority) && hasOlderRival(priority, isExclusive),
-                            execute),
-                    request.timeoutNanos(),
-                    () -> respond.accept(rejection(request)));
+            WaitingRequest get = new WaitingRequest(
+                    false, () -> byPriority.containsKey(priority) && hasOlderRival(priority, isExclusive), execute);
+            executeOrHold(get, request.timeoutNanos(), () -> respond.accept(rejection(request)));
+            if (isExclusive) {
+                limitWeakWait(get, request);
+            }
         }
 
         private long leaseNanos(RegisterWriterRequest request) {
@@ -191,12 +201,39 @@ public final class RegisterReservations {
             if (priority > NO_PRIORITY) {
                 for (Reservation older :
                         byPriority.subMap(NO_PRIORITY, false, priority, false).values()) {
-                    if (isExclusive || older.isExclusive) {
+                    if ((isExclusive || older.isExclusive) && !yields(older, priority)) {
                         return true;
                     }
                 }
             }
             return false;
+        }
+
+        /** A transaction of an older release cannot wait for its turn, so a weak reservation never rejects its retry. */
+        private boolean yields(Reservation older, long priority) {
+            if (!older.isWeak) {
+                return false;
+            }
+            Reservation own = byPriority.get(priority);
+            return own == null ? byPriority.containsKey(NO_PRIORITY) : own.arrival < older.arrival;
+        }
+
+        /** A transaction may meet weak reservations on many registers, so the quarter of its timeout counts from its start. */
+        private void limitWeakWait(WaitingRequest held, RegisterWriterRequest request) {
+            if (held.timeout == null || byPriority.values().stream().noneMatch(found -> found.isWeak)) {
+                return;
+            }
+            long ageMillis = request.priority() == NO_PRIORITY
+                    ? 0
+                    : context.estimatedClusterMillis() - (request.priority() >> RANDOM_BITS);
+            long ageNanos = Math.max(0, Math.min(ageMillis, MAX_WEAK_WAIT_NANOS / 1_000_000)) * 1_000_000;
+            long limitNanos = Math.min(MAX_WEAK_WAIT_NANOS, request.timeoutNanos() / 4 + ageNanos / 4);
+            context.schedule(Math.max(0, limitNanos - ageNanos), () -> {
+                if (waiting.contains(held)) {
+                    byPriority.values().removeIf(found -> found.isWeak);
+                    onReleased();
+                }
+            });
         }
 
         void onPrepare(RegisterWriterRequest request, Runnable execute, Consumer<RegisterWriterResponse> respond) {
@@ -232,13 +269,15 @@ public final class RegisterReservations {
                         && (request.priority() == NO_PRIORITY
                                 ? byPriority.values().stream().anyMatch(found -> found.arrival < arrival)
                                 : hasOlderRival(request.priority(), true));
-                executeOrHold(new WaitingRequest(true, mustWait, execute), request.timeoutNanos() / 4 * 3, () -> {
-                    if (byPriority.higherKey(NO_PRIORITY) == null) {
+                WaitingRequest change = new WaitingRequest(true, mustWait, execute);
+                executeOrHold(change, request.timeoutNanos() / 4 * 3, () -> {
+                    if (byPriority.tailMap(NO_PRIORITY, false).values().stream().allMatch(found -> found.isWeak)) {
                         execute.run();
                     } else {
                         respond.accept(rejection(request));
                     }
                 });
+                limitWeakWait(change, request);
             }
         }
 
@@ -277,6 +316,10 @@ public final class RegisterReservations {
 
         void release(long priority) {
             byPriority.remove(priority);
+            onReleased();
+        }
+
+        private void onReleased() {
             if (byPriority.isEmpty()) {
                 registers.remove(key);
             }

@@ -67,6 +67,19 @@ public final class AccessGate {
                 : Optional.of(TransactionBucket.RESERVED);
     }
 
+    /** Returns a permitted call as it may be executed. A client that may not write a register reserves it only weakly. */
+    @SuppressWarnings("unchecked") // the result has the class of the call
+    public <R> DataCall<R> restrict(Optional<List<String>> names, DataCall<R> call, Optional<BucketDefinition> bucket) {
+        if (call instanceof DataCall.RegisterCall get
+                && get.operation().reserves()
+                && denialReason(names, Set.of(Right.WRITE), bucket.map(BucketDefinition::name))
+                        .isPresent()) {
+            return (DataCall<R>)
+                    new DataCall.RegisterCall(get.bucket(), get.operation().reservingWeakly(), get.options());
+        }
+        return call;
+    }
+
     private Optional<String> denialReason(Optional<List<String>> names, Set<Right> rights, Optional<String> bucket) {
         if (names.isEmpty()) {
             return Optional.empty();

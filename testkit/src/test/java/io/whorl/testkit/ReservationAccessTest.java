@@ -1,0 +1,70 @@
+package io.whorl.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.Tls;
+import io.whorl.Whorl;
+import io.whorl.WhorlBuilder;
+import io.whorl.WhorlClient;
+import io.whorl.api.Codec;
+import io.whorl.api.Registers;
+import io.whorl.support.LoadPacer;
+import io.whorl.support.Waits;
+import io.whorl.transport.tls.TestAuthority;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that the transaction of a client without the right to write makes no change fail. */
+@Tag("slow")
+class ReservationAccessTest {
+    private static WhorlBuilder builder(TestAuthority authority, String name) {
+        Path certificate = authority.write(name + ".pem", authority.sign("CN=" + name));
+        return Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
+                .tls(Tls.pem(certificate).members("node"));
+    }
+
+    @Test
+    void a_change_takes_effect_while_a_reader_keeps_renewing_its_reservation(@TempDir Path directory) {
+        TestAuthority authority = new TestAuthority(directory, "bank");
+        Path access = authority.write("access", "report read accounts");
+        try (Whorl node = builder(authority, "node")
+                        .listen("127.0.0.1", 0)
+                        .partitions(4)
+                        .access(access)
+                        .start();
+                WhorlClient report = builder(authority, "report")
+                        .contactPoints(node.address())
+                        .connect()) {
+            Registers<String, Long> accounts = node.registers("accounts", Codec.utf8(), Codec.int64());
+            Registers<String, Long> readOnly = report.registers("accounts", Codec.utf8(), Codec.int64());
+
+            LoadPacer pacer = new LoadPacer(Duration.ofMillis(500));
+            AtomicBoolean isOvertaken = new AtomicBoolean();
+
+            long seen = report.transact(tx -> {
+                long balance = tx.get(readOnly, "alice").orElse(0L);
+                tx.get(readOnly, "bob");
+                if (balance < 2) {
+                    // The first change causes a conflict, so the second one meets a reservation.
+                    CompletableFuture<?> change = accounts.async().update("alice", old -> old.orElse(0L) + 1);
+                    for (int i = 0; !change.isDone() && i < 90; i++) {
+                        tx.get(readOnly, "other-" + i); // keeps the body from counting as stalled
+                        pacer.afterRequest();
+                    }
+                    isOvertaken.set(change.isDone());
+                    change.join();
+                }
+                return balance;
+            });
+
+            assertThat(seen).isEqualTo(2);
+            assertThat(isOvertaken).isTrue();
+        }
+    }
+}
