@@ -273,6 +273,9 @@ final class TransactionRequests implements AutoCloseable {
             if (isAdmitted && requestNanos == before) {
                 requests.transactions().onCommitWithoutRequest(requestNanos, timeoutNanos);
             } else if (isAdmitted) {
+                if (isCoordinated && committed) {
+                    requests.transactions().onCoordinatedCommit(requestNanos - before);
+                }
                 requests.transactions().onCommit(requestNanos - before, timeoutNanos, isBaseline && committed);
             }
         }

@@ -19,8 +19,11 @@ public final class TransactionAdmission {
     /** A distant cluster needs more transactions in flight: a burst begins with one more for each such time of a commit. */
     private static final long NANOS_PER_INITIAL_TRANSACTION = 20_000_000L;
 
-    /** A commit should take at most this long, which is half of the time after which a rival may abort it. */
-    private static final long MAX_TARGET_NANOS = 500_000_000L;
+    /** A commit should take at most this long. Longer queues gain no throughput, and make writers repeat their requests. */
+    private static final long MAX_TARGET_NANOS = 250_000_000L;
+
+    /** Requests count as stalled if none has ended for this long. */
+    private static final long MIN_STALL_NANOS = 500_000_000L;
 
     /** A commit should also take at most its transaction's timeout divided by this number. */
     private static final int TARGET_DIVISOR = 8;
@@ -72,7 +75,7 @@ public final class TransactionAdmission {
                     return false;
                 }
             }
-            platform.parkNanos(this, Math.min(remaining, MAX_TARGET_NANOS));
+            platform.parkNanos(this, Math.min(remaining, MIN_STALL_NANOS));
         }
     }
 
@@ -94,6 +97,16 @@ public final class TransactionAdmission {
     }
 
     /**
+     * Records a commit with a coordinator that has succeeded under any load. If it was faster than those under little load, they
+     * were slow for another reason, such as a cold JVM. A busy process might otherwise keep their duration as its aim for ever.
+     */
+    public synchronized void onCoordinatedCommit(long nanos) {
+        if (nanos < unloadedNanos) {
+            unloadedNanos -= (unloadedNanos - nanos) / 8;
+        }
+    }
+
+    /**
      * Adapts the limit to the duration of a commit.
      *
      * @param isBaseline true if the commit had a coordinator, and began while this node or client was {@link #isUnloaded}
@@ -109,7 +122,8 @@ public final class TransactionAdmission {
         if (nanos > target && 2 * active >= limit) {
             limit = Math.max(MIN_LIMIT, limit - 1);
             slowUntil = platform.nanoTime() + nanos;
-        } else if (nanos <= target && !waiting.isEmpty()) {
+        } else if (nanos <= target - target / 4 && !waiting.isEmpty()) {
+            // The duration shows the load of one commit ago, so the limit must stop rising early.
             limit++;
             admitWaiting();
         }
@@ -129,7 +143,7 @@ public final class TransactionAdmission {
     /** Under overload, requests keep ending. If none does, they wait for a rival or a silent partition, and cause no load. */
     private void admitIfStalled() {
         long now = platform.nanoTime();
-        if (!waiting.isEmpty() && now - progressAt >= Math.max(2 * unloadedNanos, MAX_TARGET_NANOS)) {
+        if (!waiting.isEmpty() && now - progressAt >= Math.max(2 * unloadedNanos, MIN_STALL_NANOS)) {
             progressAt = now;
             limit = active + MIN_LIMIT;
             admitWaiting();

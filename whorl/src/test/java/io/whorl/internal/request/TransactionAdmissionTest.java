@@ -36,6 +36,24 @@ class TransactionAdmissionTest {
     }
 
     @Test
+    void the_slow_commits_of_a_cold_start_do_not_excuse_an_overload() {
+        for (int i = 0; i < 16; i++) {
+            admission.leave();
+        }
+        admission.onCommit(2 * SECOND, 5 * SECOND, true);
+        for (int i = 0; i < 100; i++) {
+            assertThat(admission.admit(0)).isTrue();
+            admission.onCoordinatedCommit(SECOND / 10);
+        }
+
+        for (int i = 0; i < 20; i++) {
+            admission.onCommit(SECOND, 5 * SECOND, false);
+        }
+
+        assertThat(admission.admit(0)).isFalse();
+    }
+
+    @Test
     void fast_reads_raise_the_limit_only_while_no_commit_is_slow() {
         admission.onCommit(2 * SECOND, 5 * SECOND, false);
         whileWaiting = () -> {
