@@ -10,9 +10,12 @@ import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.register.RecentChanges.CommittedChange;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.version.ByteKey;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Executes a caller's operation on a register, on the partition's writer.
@@ -46,6 +49,10 @@ final class RegisterExecution implements WriterTask {
 
     private boolean changing;
     private boolean blocked;
+
+    /** True while all replicas may defer the sync of the change. */
+    private boolean isDeferred;
+
     private RegisterAge age = RegisterAge.UNKNOWN;
     private RegisterAttributes attributes = RegisterAttributes.NONE;
 
@@ -215,7 +222,7 @@ final class RegisterExecution implements WriterTask {
 
     private void commit(TermWriter.KnownVersion previous, RegisterRecord record, Runnable onCommitted) {
         long previousVersion = writer.lastChange(previous);
-        writer.poll(RegisterReplicaAction.STORE, request.key(), record, poll -> {
+        writer.poll(RegisterReplicaAction.STORE, request.key(), record, chooseDeferringReplicas(), poll -> {
             if (!poll.isMajority()) {
                 return false;
             }
@@ -225,6 +232,29 @@ final class RegisterExecution implements WriterTask {
             onCommitted.run();
             return true;
         });
+    }
+
+    /**
+     * A transaction makes seven or more changes, whose syncs are most of its cost. Its caller waits only for a majority, and not at
+     * all for the clean-up. The other stores can share the syncs of later steps.
+     */
+    private Set<NodeId> chooseDeferringReplicas() {
+        if (request.type() != RegisterOperationType.SWAP && request.type() != RegisterOperationType.SWAP_ABSENT) {
+            return Collections.emptySet();
+        }
+        Set<NodeId> surplus = context.surplusReplicas(request.replica());
+        isDeferred =
+                !surplus.isEmpty() && request.priority() == RegisterWriterRequest.CLEAN_UP && !writer.isAwaited(key);
+        return isDeferred ? writer.slots().replicaNodes() : surplus;
+    }
+
+    /** A replica syncs before it responds to a request that is not deferrable, even to one that stores nothing. */
+    @Override
+    public void hurry() {
+        if (isDeferred) {
+            isDeferred = false;
+            writer.poll(RegisterReplicaAction.STORE, request.key(), null, RegisterPoll::isMajority);
+        }
     }
 
     private void storeAgain(RegisterRecord newest) {

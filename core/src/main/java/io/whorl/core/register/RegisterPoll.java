@@ -59,6 +59,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     private RegisterReplicaRequest digestRequest;
 
     private Set<NodeId> needingValue = Collections.emptySet();
+    private Set<NodeId> deferring = Collections.emptySet();
 
     /**
      * @param isEnough called after each response and each retry until it returns true; it may start the next step
@@ -90,7 +91,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
             byte[] key,
             RegisterRecord record) {
         request = new RegisterReplicaRequest(
-                context.requests().add(this), id, slots.slotsEpoch(), term, purgedVersion, task, key, record);
+                context.requests().add(this), id, slots.slotsEpoch(), term, purgedVersion, task, key, record, false);
         if (task == RegisterReplicaAction.STORE_DIGEST) {
             digestRequest = request.with(task, RecordDigests.of(record));
             request = request.with(RegisterReplicaAction.STORE, record);
@@ -102,9 +103,15 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         }
     }
 
+    /** Lets these replicas wait for a later sync, unless the request has to be repeated. Call before {@link #begin}. */
+    void allowToDefer(Set<NodeId> nodes) {
+        deferring = nodes;
+    }
+
     private void send(NodeId replicaNode) {
-        context.send(
-                replicaNode, digestRequest == null || needingValue.contains(replicaNode) ? request : digestRequest);
+        RegisterReplicaRequest next =
+                digestRequest == null || needingValue.contains(replicaNode) ? request : digestRequest;
+        context.send(replicaNode, retries == 0 && deferring.contains(replicaNode) ? next.asDeferrable() : next);
     }
 
     /** Ends the poll. Further responses are ignored. */

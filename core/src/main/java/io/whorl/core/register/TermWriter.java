@@ -8,14 +8,17 @@ import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.register.RegisterCaches.CacheContent;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.ByteKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -137,6 +140,8 @@ final class TermWriter {
         pendingTasks++;
         if (queue.size() == 1) {
             task.begin();
+        } else {
+            queue.element().hurry();
         }
     }
 
@@ -156,9 +161,15 @@ final class TermWriter {
         }
     }
 
+    /** Returns true if other work waits for the running task of a register. */
+    boolean isAwaited(ByteKey key) {
+        return onIdle != null || tasks.get(key).size() > 1;
+    }
+
     /** Runs the task after the last pending task is done, unless the term ends first. */
     void whenIdle(Runnable task) {
         onIdle = task;
+        tasks.values().forEach(queue -> queue.element().hurry());
     }
 
     /**
@@ -203,6 +214,7 @@ final class TermWriter {
                 RegisterReplicaAction.FORGET,
                 key.bytes(),
                 tombstone,
+                slots.replicaNodes(),
                 poll -> poll.allResponded() || poll.retries() >= MAX_PURGE_RETRIES);
     }
 
@@ -266,9 +278,20 @@ final class TermWriter {
 
     /** Sends a request in this term to all replicas. */
     void poll(RegisterReplicaAction task, byte[] key, RegisterRecord record, Predicate<RegisterPoll> isEnough) {
+        poll(task, key, record, Collections.emptySet(), isEnough);
+    }
+
+    /** @param deferring the replicas whose responses may wait for a later sync */
+    void poll(
+            RegisterReplicaAction task,
+            byte[] key,
+            RegisterRecord record,
+            Set<NodeId> deferring,
+            Predicate<RegisterPoll> isEnough) {
         PollCondition condition = new PollCondition(task, key, record, isEnough);
         RegisterPoll poll = new RegisterPoll(context, slots, condition, this::onRejection);
         polls.put(poll, condition);
+        poll.allowToDefer(deferring);
         poll.begin(id, term, purgedVersion, task, key, record);
     }
 

@@ -4,6 +4,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure.FailureType;
@@ -38,6 +39,10 @@ import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.transaction.IntentResolver;
 import io.whorl.core.transaction.RegisterAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -317,6 +322,34 @@ public final class RegisterHost implements RegisterContext {
     @Override
     public void afterSync(Runnable task) {
         shard.syncs().afterSync(task);
+    }
+
+    @Override
+    public void afterDeferredSync(Runnable task) {
+        shard.syncs().afterDeferredSync(task);
+    }
+
+    @Override
+    public Set<NodeId> surplusReplicas(ReplicaId id) {
+        RegisterSlots partition = slots.get(id);
+        PeerMonitor monitor = shard.peers().monitor();
+        if (!partition.areAllComplete() || !partition.incomingNodes().isEmpty() || distanceNanos(partition) > 0) {
+            return Collections.emptySet();
+        }
+        List<NodeId> nodes = new ArrayList<>(partition.completeNodes());
+        for (NodeId node : nodes) {
+            if (!isFitToWrite(node) || monitor.isAvoided(node, id.partition())) {
+                return Collections.emptySet();
+            }
+        }
+        // Not a sort, because other threads change the latencies. This node's own is 0.
+        Set<NodeId> surplus = new LinkedHashSet<>(2);
+        while (2 * (nodes.size() - 1) > partition.slots().size()) {
+            NodeId slowest = Collections.max(nodes, Comparator.comparingLong(monitor::usualNanos));
+            nodes.remove(slowest);
+            surplus.add(slowest);
+        }
+        return surplus;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.whorl.core.transaction;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.transaction.TransactionContext.ReadMode;
 import io.whorl.core.transaction.TransactionDecider.Decision;
@@ -96,7 +97,9 @@ final class TransactionFinisher {
                 ? new ObservedVersion(
                         Math.max(current.version(), write.expected().version()), true)
                 : current;
-        context.swap(write.register(), expected, replacement.get(), deadline, reply -> {
+        // After an abort, the next attempt is about to need the register.
+        long priority = decision.isCommitted() ? RegisterWriterRequest.CLEAN_UP : 0;
+        context.swap(write.register(), expected, replacement.get(), priority, deadline, reply -> {
             if (reply.isApplied()) {
                 finished.accept(reply);
             } else if (reply.isOvertaken()) {
@@ -127,6 +130,12 @@ final class TransactionFinisher {
     }
 
     private void removeRecord(Runnable done) {
-        context.swap(transaction, decision.state(), SwapContent.ABSENT, deadline, reply -> done.run());
+        context.swap(
+                transaction,
+                decision.state(),
+                SwapContent.ABSENT,
+                RegisterWriterRequest.CLEAN_UP,
+                deadline,
+                reply -> done.run());
     }
 }

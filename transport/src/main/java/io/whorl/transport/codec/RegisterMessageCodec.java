@@ -109,6 +109,7 @@ final class RegisterMessageCodec {
                 .setChanged(m.changed())
                 .setSwept(m.swept())
                 .setTask(TASKS.encode(m.task()))
+                .setDeferrable(m.deferrable())
                 .setKey(FieldCodec.bytes(m.key()));
         if (!m.term().equals(Term.NONE)) {
             request.setTerm(term(m.term()));
@@ -186,7 +187,8 @@ final class RegisterMessageCodec {
                 number(m.getSwept(), "a version"),
                 TASKS.decode(m.getTask()),
                 m.getKey().toByteArray(),
-                m.hasRecord() ? record(m.getRecord()) : null);
+                m.hasRecord() ? record(m.getRecord()) : null,
+                m.getDeferrable());
     }
 
     private static RegisterReplicaResponse decode(RegisterWire.RegisterTold m) {

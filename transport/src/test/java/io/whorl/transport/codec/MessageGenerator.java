@@ -182,7 +182,8 @@ public final class MessageGenerator extends ValueGenerator {
                     positive(),
                     oneOf(RegisterReplicaAction.values()),
                     bytes(),
-                    registerRecord()),
+                    registerRecord(),
+                    random.nextBoolean()),
             () -> new RegisterReplicaResponse(
                     number(),
                     replica(),
