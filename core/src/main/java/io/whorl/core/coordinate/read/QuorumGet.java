@@ -36,7 +36,6 @@ import io.whorl.core.version.Dot;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
@@ -324,7 +323,11 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
      * next in line if a node is late or fails.
      */
     private void askInitialNodes() {
-        sortByProximity(Math.min(slots.readSlotCount(), candidates.size()));
+        ReadOrder.sort(
+                shard,
+                candidates,
+                Math.min(slots.readSlotCount(), candidates.size()),
+                params.replicaId().partition());
         for (int asked = tally.responded(); asked < tally.required() && !candidates.isEmpty(); asked++) {
             ask(candidates.remove(0));
         }
@@ -340,42 +343,6 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
 
     private boolean isReplicaNode(NodeId node) {
         return replicaNodes.contains(node);
-    }
-
-    /**
-     * Sorts the first {@code count} candidates into the order in which to ask them: this node, then nodes
-     * in its zone, then the others, and sick nodes last. The first node that is asked provides the values.
-     *
-     * <p>If this node is one of them, it breaks ties in favour of its successor by id, whatever the partition.
-     * Concurrent reads then share packets, and each node is asked by one other node. Otherwise ties keep the order of
-     * the preference list, which spreads the reads.
-     */
-    private void sortByProximity(int count) {
-        String localZone = shard.zone();
-        int selfIndex = candidates.indexOf(shard.self());
-        boolean includesSelf = selfIndex >= 0 && selfIndex < count;
-        // An insertion sort, which is stable and sorts a part of a list in place.
-        for (int i = 1; i < count; i++) {
-            for (int j = i; j > 0 && isNearer(candidates.get(j), candidates.get(j - 1), localZone, includesSelf); j--) {
-                Collections.swap(candidates, j, j - 1);
-            }
-        }
-        shard.peers().monitor().sort(candidates, count, params.replicaId().partition());
-    }
-
-    private boolean isNearer(NodeId a, NodeId b, String localZone, boolean successorFirst) {
-        int byRank = Integer.compare(rank(a, localZone), rank(b, localZone));
-        long self = shard.self().value();
-        return byRank != 0 || !successorFirst
-                ? byRank < 0
-                : Long.compareUnsigned(a.value() - self, b.value() - self) < 0;
-    }
-
-    private int rank(NodeId node, String localZone) {
-        if (node.equals(shard.self())) {
-            return 0;
-        }
-        return shard.state().zoneOf(node).equals(localZone) ? 1 : 2;
     }
 
     /**
