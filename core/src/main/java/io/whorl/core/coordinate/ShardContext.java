@@ -206,6 +206,11 @@ public final class ShardContext implements ReplicaContext {
     }
 
     @Override
+    public boolean isSilent(NodeId peer) {
+        return peers.monitor().isSilent(peer);
+    }
+
+    @Override
     public SendResult send(NodeId to, Message message) {
         return node.network.send(to, epoch(), message);
     }

@@ -55,6 +55,11 @@ public interface ReplicaContext {
     /** Returns true if the node is connected and not marked dead. */
     boolean isReachable(NodeId node);
 
+    /** Returns true if the node is connected, but has stopped answering the requests of this node's callers. */
+    default boolean isSilent(NodeId node) {
+        return false;
+    }
+
     /** Returns true if a hint on some member may still deliver a write that no replica knows of. */
     boolean mayHintsBeInFlight();
 

@@ -91,6 +91,7 @@ public final class SlotMover {
 
     /** Called when the lane has adopted a newer cluster state and opened its replicas accordingly. */
     public void onStateAdopted() {
+        stalledMoves.onStateAdopted();
         Layout layout = shard.state().layout();
         stops.onStateAdopted(layout, shard.self(), first);
         first = false;

@@ -1,5 +1,6 @@
 package io.whorl.core.transfer;
 
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Move;
@@ -13,12 +14,17 @@ import io.whorl.core.state.ZoneSlots;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.IntPredicate;
 
 /**
  * Aborts the moves of one lane that wait for an unreachable node. An abort discards what the move has copied, so the node
  * gets time to restart, unless writes fail meanwhile.
+ *
+ * <p>A move that holds up writes is also aborted if its node is silent, long before that node is marked dead. Each such abort
+ * doubles the wait for the partition, so that a node which pauses again and again still ends its moves.
  */
 final class StalledMoves {
     /**
@@ -30,13 +36,18 @@ final class StalledMoves {
     /** How long a move may make writes fail: long enough to replace a broken connection. */
     private static final long MAX_BLOCKING_NANOS = 500_000_000L;
 
+    private static final Backoff SILENCE_BACKOFF = Backoff.upToFactor(MAX_BLOCKING_NANOS, 128);
+
     private final ReplicaContext shard;
     private final MoveReports reports;
     private final IntPredicate lanePartitions;
     private final long timeout;
     private final Map<Integer, NodeOutage> outages = new TreeMap<>();
 
-    /** Since when the awaited node has been unreachable, for the move that began in the given epoch. */
+    /** For each partition, the start epochs of the moves that were aborted for a silence during this rebalancing. */
+    private final Map<Integer, Set<Long>> silenceAborts = new TreeMap<>();
+
+    /** Since when the awaited node has been unreachable or silent, for the move that began in the given epoch. */
     private record NodeOutage(long begun, long since) {}
 
     StalledMoves(ReplicaContext shard, MoveReports reports, IntPredicate lanePartitions, long excludeAfter) {
@@ -93,14 +104,37 @@ final class StalledMoves {
             }
             NodeId awaited = awaited(move).orElseThrow();
             NodeOutage outage = outages.get(move.partition());
-            if (shard.isReachable(awaited)) {
+            if (shard.isReachable(awaited) && !shard.isSilent(awaited)) {
                 outages.remove(move.partition());
             } else if (outage == null || outage.begun != move.startEpoch()) {
                 outages.put(move.partition(), new NodeOutage(move.startEpoch(), now));
+            } else if (shard.isReachable(awaited)) {
+                abortIfBlocking(move, awaited, now - outage.since);
             } else if (isFirstWatcher(move, awaited) && isOverdue(move, awaited, now - outage.since)) {
-                reports.propose(
-                        new ClusterChange.AbortMove(new ClusterChange.MoveId(move.partition(), move.startEpoch())));
+                abort(move);
             }
+        }
+    }
+
+    /** Any watcher may abort, because only those that coordinate requests notice a silence. */
+    private void abortIfBlocking(Move move, NodeId silent, long silenceNanos) {
+        Set<Long> aborted = silenceAborts.computeIfAbsent(move.partition(), partition -> new TreeSet<>());
+        if (silenceNanos >= SILENCE_BACKOFF.delayAfter(aborted.size())
+                && reachesVoters()
+                && blocksWrites(move, silent)) {
+            aborted.add(move.startEpoch());
+            abort(move);
+        }
+    }
+
+    private void abort(Move move) {
+        reports.propose(new ClusterChange.AbortMove(new ClusterChange.MoveId(move.partition(), move.startEpoch())));
+    }
+
+    void onStateAdopted() {
+        if (shard.state().layout().target().isEmpty()
+                && shard.state().layout().resizes().isEmpty()) {
+            silenceAborts.clear();
         }
     }
 
@@ -111,7 +145,10 @@ final class StalledMoves {
 
     /** Otherwise this node may be the one that is cut off, and its proposal would take effect when all is well again. */
     private boolean reachesVoters() {
-        return 2 * shard.state().voters().stream().filter(shard::isReachable).count()
+        return 2
+                        * shard.state().voters().stream()
+                                .filter(voter -> shard.isReachable(voter) && !shard.isSilent(voter))
+                                .count()
                 > shard.state().voters().size();
     }
 

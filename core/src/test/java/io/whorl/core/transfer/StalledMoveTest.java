@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Quorums;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.MoveMessage;
+import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
@@ -141,8 +143,57 @@ class StalledMoveTest {
         assertThat(state(nodes.get(0)).layout().moves()).isNotEmpty();
     }
 
-    /** Uses the default timers, and returns a second after the node has died. */
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 0", "2, 1"})
+    void no_write_fails_when_a_joining_node_freezes(int members, int writer) {
+        WorldNode joiner = beginJoin(members, strict(3));
+        WorldNode node = nodes.get(writer);
+        String key = keyOf(state(node).layout().moves().get(0).partition());
+        world.holds = message -> message.to() == joiner || message.from() == joiner;
+
+        RecordingCallback<WriteResult> write = node.write(bucket, key, Mutation.delete(), 0);
+        world.run(2_500);
+        assertThat(write.result).isNotNull();
+
+        world.loses = message -> false;
+        world.holds = message -> false;
+        world.release();
+        world.until(() -> state(node).layout().target().isEmpty()
+                && state(node).layout().moves().isEmpty());
+    }
+
+    @Test
+    void a_joining_node_that_pauses_again_and_again_keeps_its_moves_in_the_end() {
+        WorldNode joiner = beginJoin(2, strict(3));
+        WorldNode node = nodes.get(0);
+        // The joiner has to drop the copy of an aborted move before the next one begins.
+        world.loses = message -> message.envelope().message() instanceof MoveMessage query
+                && state(node).layout().move(query.partition()).isPresent();
+        List<Boolean> kept = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            Move move = state(node).layout().moves().get(0);
+            world.holds = message -> message.to() == joiner || message.from() == joiner;
+            node.write(bucket, keyOf(move.partition()), Mutation.delete(), 0);
+            world.run(2_500);
+            world.holds = message -> false;
+            world.release();
+            world.run(15_000);
+            kept.add(state(node).layout().moves().contains(move));
+        }
+
+        assertThat(kept).startsWith(false).endsWith(true);
+    }
+
+    /** Returns a second after the node has died. */
     private WorldNode killWhileJoining(int members, BucketOptions options) {
+        WorldNode joiner = beginJoin(members, options);
+        joiner.kill();
+        world.run(1_000);
+        return joiner;
+    }
+
+    /** Uses the default timers, and keeps the moves from ending. */
+    private WorldNode beginJoin(int members, BucketOptions options) {
         nodes = world.cluster(members);
         bucket = nodes.get(0).bucket("b", options);
         world.loses = message -> message.is(MoveMessage.class);
@@ -150,8 +201,7 @@ class StalledMoveTest {
         joiner.contacts(nodes.get(0), joiner).start();
         world.until(() -> !state(nodes.get(0)).layout().moves().isEmpty());
         world.run(1_000);
-        joiner.kill();
-        world.run(1_000);
+
         return joiner;
     }
 
