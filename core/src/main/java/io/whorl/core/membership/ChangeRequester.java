@@ -102,7 +102,10 @@ public final class ChangeRequester {
         queue.add(from, message.request(), message.change(), new ChangeCallback() {
             @Override
             public void onApplied(ClusterState state) {
-                context.send(from, new ChangeApplied(message.request(), state));
+                context.send(
+                        from,
+                        new ChangeApplied(
+                                message.request(), state, queue.agreement().isSettledAt(state)));
             }
 
             @Override

@@ -100,7 +100,8 @@ public final class Membership {
         this.queue = new ChangeQueue(context, currentState, storage, random, self.id(), attemptTimeoutNanos);
         this.changes =
                 new ChangeRequester(context, currentState, queue, self.id(), attemptTimeoutNanos, random.nextLong());
-        this.stateRefresh = new StateRefresh(context, currentState, changes, self.id(), attemptTimeoutNanos);
+        this.stateRefresh =
+                new StateRefresh(context, currentState, changes, queue.agreement(), self.id(), attemptTimeoutNanos);
         this.voterPoll = new VoterPoll(context, changes, self.id());
         this.joinHandler =
                 new JoinHandler(context, currentState, changes, self.id(), OWN_CHANGE_ATTEMPTS * attemptTimeoutNanos);
@@ -182,7 +183,7 @@ public final class Membership {
         } else if (message instanceof ChangeApplied applied) {
             onState(from, applied.state());
             changes.onResponse(applied);
-            stateRefresh.onResponse(from, applied.request());
+            stateRefresh.onApplied(from, applied);
             voterPoll.onResponse(from, applied.request());
         } else if (message instanceof ChangeFailed failed) {
             changes.onResponse(from, failed);

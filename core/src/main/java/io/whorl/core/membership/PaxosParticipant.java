@@ -85,6 +85,14 @@ final class PaxosParticipant {
         return voter != null && voter.isVoter() && proposal == null && !currentState.isAdopting();
     }
 
+    /** Returns true if this node knows no later state than the given one, and has accepted no proposal for one. */
+    boolean isSettledAt(ClusterState state) {
+        return voter != null
+                && !currentState.isAdopting()
+                && voter.known().epoch() == state.epoch()
+                && voter.acceptor().accepted().isEmpty();
+    }
+
     /** Returns true if the state was chosen in an attempt of this node. */
     boolean hasChosen(ClusterState state) {
         return chosen.filter(state::equals).isPresent();

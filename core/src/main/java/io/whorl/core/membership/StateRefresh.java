@@ -2,6 +2,7 @@ package io.whorl.core.membership;
 
 import io.whorl.api.Outcome;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Failure.GeneralFailure;
@@ -11,13 +12,18 @@ import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * Fetches the newest cluster state for callers that depend on it, because this node may have missed recent changes or
  * may just have joined. The node that decides a state is a voter, and knows the state before any caller learns that the
  * change was applied. This class therefore sends every reachable voter a no-op change, to which the voter responds with
- * its newest state after finishing any decision in progress. Runs on the cluster lane.
+ * its newest state after finishing any decision in progress.
+ *
+ * <p>A sick voter does not hold up the callers. A newer state needs the acceptance of a majority, so the known state is the
+ * newest one as soon as a majority has accepted nothing later. Runs on the cluster lane.
  */
 final class StateRefresh {
     /** A no-op, because no bucket has this number. */
@@ -26,6 +32,7 @@ final class StateRefresh {
     private final MembershipContext context;
     private final KnownClusterState currentState;
     private final ChangeRequester changes;
+    private final PaxosParticipant agreement;
     private final NodeId self;
     private final long timeoutNanos;
     private final List<Callback<ClusterState>> waiting = new ArrayList<>();
@@ -37,6 +44,10 @@ final class StateRefresh {
 
     private final TreeSet<NodeId> queriedVoters = new TreeSet<>();
     private final TreeSet<NodeId> awaitedVoters = new TreeSet<>();
+
+    /** For each voter that has responded, the highest epoch whose state it may have accepted by then. */
+    private final Map<NodeId, Long> acceptedEpochs = new TreeMap<>();
+
     private long requestId;
     private Lane.Timer timer;
 
@@ -45,11 +56,13 @@ final class StateRefresh {
             MembershipContext context,
             KnownClusterState currentState,
             ChangeRequester changes,
+            PaxosParticipant agreement,
             NodeId self,
             long timeoutNanos) {
         this.context = context;
         this.currentState = currentState;
         this.changes = changes;
+        this.agreement = agreement;
         this.self = self;
         this.timeoutNanos = timeoutNanos;
     }
@@ -70,6 +83,7 @@ final class StateRefresh {
         nextRound.clear();
         queriedVoters.clear();
         awaitedVoters.clear();
+        acceptedEpochs.clear();
         requestId = changes.nextRequestId();
         timer = context.schedule(timeoutNanos, this::complete);
         queryVoters();
@@ -88,7 +102,7 @@ final class StateRefresh {
                 awaitedVoters.add(voter);
             }
         }
-        completeIfAllResponded();
+        completeIfNewest();
     }
 
     /** Handles a new durable state. */
@@ -102,20 +116,39 @@ final class StateRefresh {
      * Handles a voter's response, which may belong to another request. The state in the response has already been
      * stored, but may not be durable yet.
      */
+    void onApplied(NodeId voter, ChangeApplied response) {
+        if (response.request() == requestId) {
+            acceptedEpochs.put(voter, response.state().epoch() + (response.settled() ? 0 : 1));
+        }
+        onResponse(voter, response.request());
+    }
+
+    /** Stops waiting for a voter, if its response belongs to this round. */
     void onResponse(NodeId voter, long responseId) {
         if (responseId == requestId && awaitedVoters.remove(voter)) {
-            completeIfAllResponded();
+            completeIfNewest();
         }
     }
 
-    private void completeIfAllResponded() {
-        if (awaitedVoters.isEmpty() && !currentState.isAdopting()) {
+    private void completeIfNewest() {
+        if ((awaitedVoters.isEmpty() || isMajoritySettled()) && !currentState.isAdopting()) {
             complete();
         }
     }
 
+    private boolean isMajoritySettled() {
+        ClusterState known = currentState.known();
+        long settled = known.voters().stream()
+                .filter(voter -> voter.equals(self)
+                        ? agreement.isSettledAt(known)
+                        : acceptedEpochs.getOrDefault(voter, Long.MAX_VALUE) <= known.epoch())
+                .count();
+        return 2 * settled > known.voters().size();
+    }
+
     private void complete() {
         timer.cancel();
+        awaitedVoters.clear();
         List<Callback<ClusterState>> callbacks = List.copyOf(waiting);
         waiting.clear();
         callbacks.forEach(listener -> listener.onSuccess(currentState.known()));

@@ -15,8 +15,12 @@ public sealed interface ChangeMessage extends ClusterMessage {
      */
     record ChangeRequest(long request, ClusterChange change) implements ChangeMessage {}
 
-    /** The response to {@link ChangeRequest} when the change has been applied, in this state or an earlier one. */
-    record ChangeApplied(long request, ClusterState state) implements ChangeMessage {}
+    /**
+     * The response to {@link ChangeRequest} when the change has been applied, in this state or an earlier one.
+     *
+     * @param settled true if the voter has accepted no proposal for a later epoch; always false from an older release
+     */
+    record ChangeApplied(long request, ClusterState state, boolean settled) implements ChangeMessage {}
 
     /** The response to {@link ChangeRequest} when the change was not applied, or its outcome is unknown. */
     record ChangeFailed(long request, Failure failure) implements ChangeMessage {}

@@ -60,6 +60,32 @@ class StateRefreshTest {
     }
 
     @Test
+    void a_majority_of_the_voters_suffices() {
+        createWithoutNotifyingLast("missed");
+        world.holds = sent -> sent.to() == node(0) || sent.from() == node(0);
+
+        RecordingCallback<ClusterState> callback = findNewest(last);
+        world.run(20);
+
+        assertThat(callback.isDone()).isTrue();
+        assertThat(callback.result.bucket("missed")).isPresent();
+    }
+
+    @Test
+    void waits_for_a_slow_voter_that_alone_knows_a_decision() {
+        world.loses = sent -> sent.is(ClusterMessage.StateUpdate.class) || sent.to() == last;
+        node(0).bucket("decided", BucketOptions.defaults());
+        world.loses = sent -> sent.is(ClusterMessage.StateUpdate.class);
+        world.delays = sent -> sent.from() == node(0) ? 300 * TestWorld.MILLISECOND : 0;
+
+        List<RecordingCallback<ClusterState>> callbacks = List.of(findNewest(last), findNewest(node(1)));
+        world.run(400);
+
+        assertThat(callbacks)
+                .allMatch(callback -> callback.result.bucket("decided").isPresent());
+    }
+
+    @Test
     void waits_briefly_for_silent_voters_and_not_at_all_for_disconnected_ones() {
         world.loses = sent -> sent.to() != last;
         RecordingCallback<ClusterState> silent = findNewest(last);
@@ -88,6 +114,7 @@ class StateRefreshTest {
                 founding.sent.stream().anyMatch(sent -> sent.from() == slow && sent.is(ClusterMessage.Vote.class)));
         slow.storage.holdsSyncs = true;
         founding.until(() -> founders[0].ready);
+        founders[1].kill();
 
         RecordingCallback<ClusterState> callback = findNewest(founders[0]);
         founding.run(20);

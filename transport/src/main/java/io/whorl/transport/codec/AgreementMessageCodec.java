@@ -101,7 +101,10 @@ final class AgreementMessageCodec {
     }
 
     private static Wire.ChangeMade.Builder encode(ChangeApplied m) {
-        return Wire.ChangeMade.newBuilder().setRequest(m.request()).setState(FieldCodec.state(m.state()));
+        return Wire.ChangeMade.newBuilder()
+                .setRequest(m.request())
+                .setState(FieldCodec.state(m.state()))
+                .setSettled(m.settled());
     }
 
     private static Wire.ChangeRefused.Builder encode(ChangeFailed m) {
@@ -126,7 +129,7 @@ final class AgreementMessageCodec {
     }
 
     private static ChangeApplied decode(Wire.ChangeMade m) {
-        return new ChangeApplied(m.getRequest(), FieldCodec.state(m.getState()));
+        return new ChangeApplied(m.getRequest(), FieldCodec.state(m.getState()), m.getSettled());
     }
 
     private static ChangeFailed decode(Wire.ChangeRefused m) {

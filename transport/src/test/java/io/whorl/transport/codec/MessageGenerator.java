@@ -269,7 +269,7 @@ public final class MessageGenerator extends ValueGenerator {
             () -> new AgreementMessage.ProposalAccepted(positive() + 1, ballot()),
             () -> new AgreementMessage.BallotRejected(positive() + 1, ballot(), ballot()),
             () -> new ChangeRequest(number(), change()),
-            () -> new ChangeApplied(number(), state()),
+            () -> new ChangeApplied(number(), state(), flag()),
             () -> new ChangeFailed(number(), failure()),
             () -> new ProposeRecovery(number(), number(), List.of(node(), node())),
             () -> new RecoveryAgreed(number(), state()),

@@ -30,6 +30,7 @@ final class ProgressCheck {
         SCAN(150),
         COUNTER_GET(150),
         REGISTER_GET(150),
+        OPEN(150),
         PUT(300),
         ADD(300),
         DELETE(300),
@@ -44,7 +45,7 @@ final class ProgressCheck {
         }
 
         boolean isRead() {
-            return this == GET || this == SCAN || this == COUNTER_GET || this == REGISTER_GET;
+            return this == GET || this == SCAN || this == COUNTER_GET || this == REGISTER_GET || this == OPEN;
         }
 
         /** Returns true if the call needs the coordinator of updates or the writer of a register. */

@@ -113,7 +113,6 @@ public final class SickScenario implements Scenario {
         boolean looksDistant = sickness == Sickness.SLOW && isAloneInSecondZone(sick.id());
         ProgressCheck progress = new ProgressCheck(world, sickness, looksDistant);
         load(WARM_UP, progress);
-        // Opening a bucket may wait for the sick node, if that is a voter.
         List<Bucket<Long, Long>> handles = new ArrayList<>(List.of(callers.get(1).values));
         cluster.hosts()
                 .forEach(
@@ -190,6 +189,7 @@ public final class SickScenario implements Scenario {
             case SCAN -> caller.values.scan().pageSize(2).page();
             case COUNTER_GET -> caller.counters.get(key);
             case REGISTER_GET -> caller.registers.get(key);
+            case OPEN -> caller.whorl.bucket("values", Codec.int64(), Codec.int64());
             case PUT -> caller.values.put(key, key);
             case ADD -> caller.counters.add(key, 1);
             case DELETE -> caller.values.delete(key);
