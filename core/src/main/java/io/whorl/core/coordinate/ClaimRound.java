@@ -10,9 +10,7 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Asks every other replica node for the {@link CoordinatorRole}, until each has granted it or is passed over. A node that
@@ -33,11 +31,6 @@ final class ClaimRound implements InFlightRequest {
     private final long slotsEpoch;
     private final long startedAt;
     private final Map<NodeId, AwaitedPeer> awaited = new TreeMap<>();
-
-    /** The peers that have granted this round, and those that have claimed the role themselves during it. */
-    private final Set<NodeId> grantors = new TreeSet<>();
-
-    private final Set<NodeId> rivals = new TreeSet<>();
 
     private Claim claim;
     private Lane.Timer timer;
@@ -88,10 +81,6 @@ final class ClaimRound implements InFlightRequest {
         isValid = false;
     }
 
-    void onClaimedBy(NodeId peer) {
-        rivals.add(peer);
-    }
-
     void start() {
         claim = new Claim(shard.requests().add(this), scope.replica(), fingerprint, ticket, scope.local());
         scope.peers(shard).forEach(peer -> awaited.put(peer, new AwaitedPeer()));
@@ -140,12 +129,10 @@ final class ClaimRound implements InFlightRequest {
         }
         if (response instanceof ClaimResponse grant && grant.granted()) {
             awaited.remove(from);
-            grantors.add(from);
             foundCoordinator |= grant.wasCoordinator();
             seenByPeers = seenByPeers.join(grant.seen());
             decide();
         } else {
-
             peer.sendAt = waitedNanos;
         }
     }
@@ -156,8 +143,6 @@ final class ClaimRound implements InFlightRequest {
         }
         end();
         if (isValid && (followsStop || !foundCoordinator)) {
-            grantors.removeAll(rivals);
-            role.onStopped(grantors);
             role.activate(seenByPeers, hasPassedOver);
         } else {
             role.onRoundNotFinal();

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +28,7 @@ import org.slf4j.LoggerFactory;
  * ACTIVE     writes are admitted at once
  *     another node claims the role             → IDLE; the claim is granted once the admitted writes have completed
  *     the slots change, or a peer comes back   → IDLE
+ *     this node is demoted                     → IDLE
  * </pre>
  *
  * <p>Why it is safe:
@@ -54,9 +54,6 @@ final class CoordinatorRole {
     /** A node that has passed over a peer, or is still behind, claims the role again after this time. */
     private static final long PROVISIONAL_NANOS = 2_000_000_000L;
 
-    /** A node tries for this long to take the role from a demoted peer. */
-    private static final long TAKEOVER_NANOS = 6_000_000_000L;
-
     private enum RolePhase {
         IDLE,
         CLAIMING,
@@ -76,10 +73,6 @@ final class CoordinatorRole {
     private long highestTicket;
     private long lastWriteAt;
     private long lastClaimAt;
-    private long takeoverEndsAt;
-
-    /** The peers that granted this node's last successful claim, and have made no claim since. */
-    private final Set<NodeId> stopped = new TreeSet<>();
 
     /** The node whose claim this node has granted last; null if there is none, or if this node has had the role since. */
     private NodeId successor;
@@ -98,7 +91,6 @@ final class CoordinatorRole {
         this.scope = scope;
         this.lastWriteAt = shard.now() - UpdateFences.MAX_FENCE_NANOS;
         this.lastClaimAt = lastWriteAt;
-        this.takeoverEndsAt = shard.now();
     }
 
     // ---- this node's writes
@@ -141,6 +133,19 @@ final class CoordinatorRole {
         return admitted > 0 || !waiting.isEmpty();
     }
 
+    /** Returns true if this node needs a new claim for its next update, and its earlier ones have reached the other replicas. */
+    boolean isVacant() {
+        return phase == RolePhase.IDLE
+                && !hasWrites()
+                && (shard.now() - lastWriteAt >= UpdateFences.MAX_FENCE_NANOS
+                        || !shard.requests().hasUnsettledWrite(scope::includes, lastWriteAt));
+    }
+
+    /** Gives up the role. A claim in progress continues, because writes wait for it. */
+    void vacate() {
+        phase = phase == RolePhase.ACTIVE ? RolePhase.IDLE : phase;
+    }
+
     /** Returns true if this node's replica may lack a write of an earlier coordinator. */
     boolean isBehind() {
         if (!unseen.isEmpty() && seen().containsAll(unseen)) {
@@ -162,37 +167,6 @@ final class CoordinatorRole {
         begin(new ClaimRound(shard, this, scope, bucket.fingerprint(), ++highestTicket));
     }
 
-    /** Claims the role although no write needs it, to make sure that other nodes have {@linkplain #hasStopped stopped}. */
-    void takeOver(BucketDefinition bucket) {
-        takeoverEndsAt = shard.now() + TAKEOVER_NANOS;
-        if (phase != RolePhase.CLAIMING) {
-            claim(bucket);
-        }
-    }
-
-    boolean isTakingOver() {
-        return shard.now() - takeoverEndsAt < 0;
-    }
-
-    void onStopped(Set<NodeId> grantors) {
-        stopped.clear();
-        stopped.addAll(grantors);
-    }
-
-    /**
-     * Returns true if the peer cannot coordinate without a new grant from this node. Granting a third node's claim does not show
-     * that, because the peer may receive that claim much later.
-     */
-    boolean hasStopped(NodeId peer) {
-        return stopped.contains(peer) && slotsEpoch == scope.slotsEpoch(shard);
-    }
-
-    /** Called when a peer has connected, or responds again. It may have taken the role without a grant. */
-    void onArrived(NodeId peer) {
-        stopped.remove(peer);
-        revoke();
-    }
-
     private void begin(ClaimRound next) {
         round = next;
         next.start();
@@ -201,7 +175,7 @@ final class CoordinatorRole {
     /** Called when a round has ended without giving this node the role. */
     void onRoundNotFinal() {
         lastClaimAt = shard.now();
-        if (waiting.isEmpty() && !isTakingOver()) {
+        if (waiting.isEmpty()) {
             phase = RolePhase.IDLE;
         } else {
             begin(round.next());
@@ -220,7 +194,6 @@ final class CoordinatorRole {
         successor = null;
         slotsEpoch = scope.slotsEpoch(shard);
         activatedAt = shard.now();
-        takeoverEndsAt = activatedAt;
         hasPassedOver = passedOver;
         unseen = seenByPeers;
         List<OrderedWrite> writes = List.copyOf(waiting);
@@ -229,7 +202,7 @@ final class CoordinatorRole {
     }
 
     /** Called when another node may coordinate, or may have done so. This node needs new grants then. */
-    private void revoke() {
+    void revoke() {
         if (phase == RolePhase.CLAIMING) {
             round.invalidate();
         } else {
@@ -243,10 +216,6 @@ final class CoordinatorRole {
         long now = shard.now();
         lastClaimAt = now;
         highestTicket = Math.max(highestTicket, claim.ticket());
-        stopped.remove(from);
-        if (phase == RolePhase.CLAIMING) {
-            round.onClaimedBy(from);
-        }
         ReceivedClaim received = claims.get(from);
         if (received == null || received.incarnation != incarnation || received.request < claim.request()) {
             received = new ReceivedClaim(incarnation, claim.request(), now);

@@ -2,20 +2,22 @@ package io.whorl.core.coordinate;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.Vacancies.VacancyNotice;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.OrderMessage.Claim;
-import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.DotSet;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /**
  * What a shard knows about which nodes coordinate updates. It has a {@link CoordinatorRole} for each replica whose role
@@ -25,12 +27,15 @@ public final class CoordinatorRoles {
     /** For this long after a change of connections or slots, a node may have a role without a grant from this node. */
     private static final long TRANSITION_NANOS = 2_000_000_000L;
 
-    /** Limits the claims with which a lane burdens a slow peer after one announcement. */
-    private static final int MAX_TAKEOVERS = 128;
-
     private final ShardContext shard;
     private final Map<OrderScope, CoordinatorRole> roles = new LinkedHashMap<>();
     private final Map<NodeId, PeerArrival> arrivals = new TreeMap<>();
+
+    /** By the peer's incarnation. */
+    private final Map<Long, Vacancies> vacancies = new TreeMap<>();
+
+    /** The epoch in which this lane last declared its vacant partitions. */
+    private long declaredEpoch;
 
     /** The newest epoch before the states that this lane has adopted recently. */
     private long settledEpoch;
@@ -92,6 +97,7 @@ public final class CoordinatorRoles {
         return params.keySlots(shard).updateCoordinators().indexOf(shard.self()) == 0
                 && scope.peers(shard).stream().anyMatch(shard.peers()::isDistant)
                 && Math.max(scope.slotsEpoch(shard), reorderedEpoch) <= createdEpoch
+                && declaredEpoch < createdEpoch
                 && scope.peers(shard).stream()
                         .map(arrivals::get)
                         .allMatch(arrival -> arrival != null && arrival.epoch < createdEpoch);
@@ -125,11 +131,66 @@ public final class CoordinatorRoles {
         return isResigning;
     }
 
+    /** Gives up the roles that another node is fit to take, because this node is demoted. */
+    public void vacate() {
+        PeerHealth peers = shard.peers();
+        roles.forEach((scope, role) -> {
+            if (!scope.local()
+                    && scope.peers(shard).stream()
+                            .anyMatch(peer -> shard.isReachable(peer) && !peers.isUnfitToLead(peer))) {
+                role.vacate();
+            }
+        });
+    }
+
+    /** Returns the partitions for a {@link VacancyNotice}, which has to be sent in the same step. */
+    public BitSet declareVacancies(IntPredicate lanePartitions) {
+        declaredEpoch = shard.epoch();
+        BitSet vacant = new BitSet();
+        for (int partition = 0; partition < shard.state().ring().partitions(); partition++) {
+            vacant.set(partition, lanePartitions.test(partition));
+        }
+        roles.forEach((scope, role) -> {
+            if (!scope.local() && !role.isVacant() && !scope.peers(shard).isEmpty()) {
+                vacant.clear(scope.replica().partition());
+            }
+        });
+        return vacant;
+    }
+
     // ---- other nodes
+
+    /** Records the notice of a connected peer. */
+    public void onVacancies(long incarnation, VacancyNotice notice, IntPredicate lanePartitions) {
+        Vacancies ofPeer = vacanciesOf(incarnation);
+        ClusterState state = shard.state();
+        for (int partition = 0; partition < state.ring().partitions(); partition++) {
+            if (lanePartitions.test(partition) && notice.partitions().get(partition)) {
+                ofPeer.onNotice(notice, partition, state.layout().slotChangeEpoch(partition), shard.now());
+            }
+        }
+    }
+
+    private Vacancies vacanciesOf(long incarnation) {
+        return vacancies.computeIfAbsent(incarnation, absent -> new Vacancies());
+    }
+
+    /** Called when the connection to a peer's current incarnation has ended. */
+    public void onDisconnected(long incarnation) {
+        vacanciesOf(incarnation).clear();
+    }
+
+    /** Drops what is known about an incarnation that has ended. */
+    public void forgetSender(long incarnation) {
+        vacancies.remove(incarnation);
+    }
 
     /** Responds to a peer's claim. */
     public void serve(Delivery delivery, Claim claim) {
         CoordinatorRole role = roleOf(new OrderScope(claim.replica(), claim.local()));
+        if (!claim.local()) {
+            vacanciesOf(delivery.incarnation()).onClaim(claim.replica().partition(), claim.request());
+        }
         shard.respond(delivery, role.onClaim(delivery.from(), delivery.incarnation(), claim));
     }
 
@@ -138,59 +199,35 @@ public final class CoordinatorRoles {
         return !roles.isEmpty() && roles.containsKey(OrderScope.of(params));
     }
 
-    /** Returns true if a peer may be coordinating updates that are concurrent with the given write. */
-    public boolean mayBeWith(NodeId peer, RequestParameters params) {
+    /** Returns true if a peer may be coordinating updates that are concurrent with a write that began at the given time. */
+    public boolean mayBeWith(NodeId peer, RequestParameters params, long beganAt) {
         List<NodeId> candidates = params.keySlots(shard).updateCoordinators();
         CoordinatorRole role = roles.isEmpty() ? null : roles.get(OrderScope.of(params));
-        if (role != null && isReplaceable(peer, params) && role.hasStopped(peer)) {
-            return isInTransition(params, candidates);
-        }
-        return (isFirstServing(peer, candidates) && (role != null || mayLeadUnannounced(peer)))
+        boolean isLikely = (isFirstServing(peer, candidates) && (role != null || mayLeadUnannounced(peer)))
                 || (role != null && role.mayBeWith(peer))
-                || isInTransition(params, candidates);
+                || hasRecentArrival(params, candidates);
+        return (isLikely && !isVacant(peer, params, beganAt)) || hasRecentMove(params);
+    }
+
+    private boolean isVacant(NodeId peer, RequestParameters write, long since) {
+        Long incarnation = shard.peerIncarnations().get(peer);
+        Vacancies ofPeer = incarnation == null ? null : vacancies.get(incarnation);
+        return ofPeer != null
+                && ofPeer.covers(write.replicaId(), write.slotsEpoch(shard.state()), since, shard.now())
+                && wouldReceiveClaim(peer, write);
     }
 
     /**
-     * Returns true if a grant of the peer would free the write from waiting for it. A grant covers no local updates, and the peer
-     * passes over a node that is closing.
+     * A claimant asks neither a fallback node nor a closing one. A peer in another zone may have local updates of which this node
+     * knows nothing, so writes do without it only while it is demoted, in a replica that has other updates.
      */
-    private boolean isReplaceable(NodeId peer, RequestParameters write) {
-        return shard.peers().isDemoted(peer)
-                && !isResigning
+    private boolean wouldReceiveClaim(NodeId peer, RequestParameters write) {
+        return !isResigning
+                && write.slots(shard).isReader(shard.self())
                 && !write.isLocal()
-                && !roles.containsKey(new OrderScope(write.replicaId(), true));
-    }
-
-    /**
-     * Called at each announcement of a peer's demotion. Claims the roles that the peer may have, so that this node's deletes
-     * need not wait for it. The deletes of counters wait for every replica node anyway.
-     */
-    public void onDemoted(NodeId peer) {
-        int claims = 0;
-        for (OrderScope scope : List.copyOf(roles.keySet())) {
-            BucketDefinition bucket =
-                    shard.state().bucket(scope.replica().bucket()).orElse(null);
-            if (bucket != null && needsTakeover(scope, bucket, peer) && claims++ < MAX_TAKEOVERS) {
-                roles.get(scope).takeOver(bucket);
-            }
-        }
-    }
-
-    private boolean needsTakeover(OrderScope scope, BucketDefinition bucket, NodeId peer) {
-        CoordinatorRole role = roles.get(scope);
-        // Two demoted nodes would take the role from each other for ever.
-        if (isResigning
-                || shard.peers().isDemoted(shard.self())
-                || scope.local()
-                || bucket.options().counters()
-                || role.hasStopped(peer)
-                || role.isTakingOver()) {
-            return false;
-        }
-        List<NodeId> candidates = shard.slots(scope.replica(), bucket).updateCoordinators();
-        return candidates.contains(shard.self())
-                && candidates.contains(peer)
-                && (isFirstServing(peer, candidates) || role.mayBeWith(peer));
+                && !roles.containsKey(new OrderScope(write.replicaId(), true))
+                && (shard.state().zoneOf(peer).equals(shard.zone())
+                        || (shard.peers().isDemoted(peer) && isInUse(write)));
     }
 
     /**
@@ -215,7 +252,7 @@ public final class CoordinatorRoles {
         return false;
     }
 
-    private boolean isInTransition(RequestParameters params, List<NodeId> candidates) {
+    private boolean hasRecentArrival(RequestParameters params, List<NodeId> candidates) {
         long since = shard.now() - TRANSITION_NANOS;
         long createdEpoch = params.replicaId().bucket();
         for (int i = 0; i < candidates.size(); i++) {
@@ -226,7 +263,13 @@ public final class CoordinatorRoles {
                 return true;
             }
         }
-        return adoptedAt - since > 0 && params.slotsEpoch(shard.state()) > Math.max(settledEpoch, createdEpoch);
+        return false;
+    }
+
+    private boolean hasRecentMove(RequestParameters params) {
+        return shard.now() - adoptedAt < TRANSITION_NANOS
+                && params.slotsEpoch(shard.state())
+                        > Math.max(settledEpoch, params.replicaId().bucket());
     }
 
     /** Called when a peer has connected, or responds again. The two nodes may have passed over each other. */
@@ -237,7 +280,7 @@ public final class CoordinatorRoles {
                         shard.now(), Math.max(shard.epoch(), shard.peers().handshakeEpoch(peer))));
         roles.forEach((scope, role) -> {
             if (scope.peers(shard).contains(peer)) {
-                role.onArrived(peer);
+                role.revoke();
             }
         });
     }

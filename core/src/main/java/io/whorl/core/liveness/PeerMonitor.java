@@ -218,8 +218,9 @@ public final class PeerMonitor {
             WatchedPeer alternative = peer == best ? secondBest : best;
             boolean wasSilent = peer.isSilent();
             peer.setLateness(lateNanos(peer, alternative), alternative != null);
-            peer.compareWith(all, now);
-            if (peer.advance(now, ranNanos, isInUse)) {
+            boolean isProbeDue = peer.advance(now, ranNanos, isInUse);
+            // A probe notifies the peer that it is slow.
+            if (peer.compareWith(all, now) || isProbeDue) {
                 probesAll |= !peer.isProbed() && peer.needsComparison();
                 probe(peer, now);
             }
@@ -322,21 +323,24 @@ public final class PeerMonitor {
 
     /**
      * Returns true if there are several peers, and none answers within the time of a silence. The fault is then probably this
-     * node's. The peers are probed in that case, so that the verdict ends although callers stay away.
+     * node's.
      */
-    public boolean checkCutOff() {
+    public boolean isCutOff() {
         Collection<WatchedPeer> all = peers.get().values();
-        boolean isCutOff = all.size() > 1
+        return all.size() > 1
                 && all.stream()
                         .allMatch(peer -> peer.isSilent()
                                 || peer.roundTripNanos() > SILENCE_NANOS + prober.distanceNanos(peer.id()));
-        if (isCutOff) {
-            lane.execute(() -> {
-                all.stream().filter(peer -> !peer.isProbed()).forEach(peer -> probe(peer, lane.nanoTime()));
-                scheduleTick();
-            });
-        }
-        return isCutOff;
+    }
+
+    /** Samples every peer, which keeps the verdicts current while callers stay away from this node. */
+    public void probeAll() {
+        lane.execute(() -> {
+            peers.get().values().stream()
+                    .filter(peer -> !peer.isProbed())
+                    .forEach(peer -> probe(peer, lane.nanoTime()));
+            scheduleTick();
+        });
     }
 
     /** Returns for how long the peer has been {@linkplain #isSlow slow}, or 0 if it is not. */

@@ -206,7 +206,9 @@ final class WatchedPeer {
             wasActive = false;
         }
         boolean isSampled = isProbed() || (isInUse && setback != null && setback.isActive(now));
-        return (isRequestLate && !isProbed()) || (isSampled && now - probeSentAt >= PROBE_INTERVAL_NANOS);
+        boolean needsSecondProbe = isSampled && lateProbes == 1 && needsComparison() && !hasStalled(now);
+        return ((isRequestLate || needsSecondProbe) && !isProbed())
+                || (isSampled && now - probeSentAt >= PROBE_INTERVAL_NANOS);
     }
 
     /** Returns true if the watched request is late. The next request is watched then. */
@@ -251,19 +253,30 @@ final class WatchedPeer {
         return lateProbes % MIN_LATE_PROBES == MIN_LATE_PROBES - 1 && lastSampleNanos >= REPORTED_NANOS;
     }
 
-    /** A peer is slow only if at least half of the others are much faster. Otherwise this process may be the slow one. */
-    void compareWith(Collection<WatchedPeer> all, long now) {
-        slowSince = isSlow ? slowSince : now;
-        isSlow = lateProbes >= MIN_LATE_PROBES
-                && roundTripNanos >= REPORTED_NANOS
-                && 2 * all.stream().filter(this::isMuchSlowerThan).count() >= Math.max(1, all.size() - 1);
+    /**
+     * Returns true if the peer has just become slow. At least half of the others must be much faster, because otherwise this
+     * process may be the slow one. The last probe counts as soon as it has waited long enough.
+     */
+    boolean compareWith(Collection<WatchedPeer> all, long now) {
+        boolean wasSlow = isSlow;
+        boolean isLastLate = lateProbes == MIN_LATE_PROBES - 1 && hasAlternative && probeWaitedNanos >= lateNanos;
+        long nanos = isLastLate ? Math.min(lastSampleNanos, probeWaitedNanos) : roundTripNanos;
+        slowSince = wasSlow ? slowSince : now;
+        isSlow = (isLastLate || lateProbes >= MIN_LATE_PROBES)
+                && nanos >= REPORTED_NANOS
+                && 2
+                                * all.stream()
+                                        .filter(other -> isMuchSlowerThan(other, nanos))
+                                        .count()
+                        >= Math.max(1, all.size() - 1);
+        return isSlow && !wasSlow;
     }
 
-    private boolean isMuchSlowerThan(WatchedPeer other) {
+    private boolean isMuchSlowerThan(WatchedPeer other, long nanos) {
         // A peer that has just connected, or is closing, has no recent sample.
         return other.latency != null
-                && sampledAt - other.sampledAt < MAX_UNANSWERED_NANOS + MIN_LATE_PROBES * roundTripNanos
-                && SLOW_FACTOR * Math.max(other.lastSampleNanos, other.probeWaitedNanos) < roundTripNanos;
+                && sampledAt - other.sampledAt < MAX_UNANSWERED_NANOS + MIN_LATE_PROBES * nanos
+                && SLOW_FACTOR * Math.max(other.lastSampleNanos, other.probeWaitedNanos) < nanos;
     }
 
     long slowNanos(long now) {

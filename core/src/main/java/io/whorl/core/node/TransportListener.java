@@ -6,6 +6,7 @@ import io.whorl.core.cluster.MembershipHost;
 import io.whorl.core.cluster.ReadinessTracker;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.DeadlineClock;
+import io.whorl.core.coordinate.Vacancies.VacancyNotice;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.ClusterMessage;
@@ -77,6 +78,8 @@ final class TransportListener implements Transport.Sink {
         this.membershipHost = membershipHost;
         this.readiness = readiness;
         this.pauses = new PauseDetector(context.deadlineClock(), context.ports().cluster());
+        outbox.probes()
+                .onOwnDemotion(() -> shards.all().forEach(shard -> shard.afterCommit(shard.vacancies::onDemoted)));
     }
 
     @Override
@@ -155,7 +158,8 @@ final class TransportListener implements Transport.Sink {
     private void answerProbe(Transport.ClientSession client, ClientMessage.Call probe) {
         Envelope answer =
                 new Envelope(0, context.epoch(), new ClientMessage.CallResponse(probe.request(), probe.body()));
-        if (outbox.isDemoted(context.id()) || outbox.monitor().checkCutOff()) {
+        if (outbox.isDemoted(context.id()) || outbox.monitor().isCutOff()) {
+            outbox.monitor().probeAll();
             context.ports().cluster().schedule(DEMOTED_PROBE_NANOS, () -> client.respond(answer));
         } else {
             client.respond(answer);
@@ -308,8 +312,11 @@ final class TransportListener implements Transport.Sink {
         if (envelope.message() instanceof IndexMessage.ScanIndex scan) {
             batch.addToEachLane(envelope, scan);
         } else if (envelope.message() instanceof ReplicaMessage message) {
-            if (LaneProbes.announcesDemotion(message)) {
-                shards.all().forEach(shard -> shard.afterCommit(() -> shard.onDemoted(from)));
+            VacancyNotice notice = LaneProbes.vacanciesIn(message, envelope.epoch());
+            if (notice != null) {
+                shards.all()
+                        .forEach(shard ->
+                                shard.afterCommit(() -> shard.vacancies.onNotice(from, fromIncarnation, notice)));
             }
             if (outbox.probes().onReceived(from, message, now)) {
                 batch.add(envelope, message.replica().partition());

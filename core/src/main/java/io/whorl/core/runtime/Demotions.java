@@ -36,6 +36,7 @@ final class Demotions {
     private final PeerNetwork network;
     private final Lane lane;
     private final Consumer<NodeId> announce;
+    private volatile Runnable ownDemotionListener = () -> {};
 
     /** When each demoted node last announced that. Replaced on the lane, and never modified once it is published. */
     private volatile Map<NodeId, Long> announcedAt = Collections.emptyMap();
@@ -46,6 +47,10 @@ final class Demotions {
         this.network = network;
         this.lane = lane;
         this.announce = announce;
+    }
+
+    void onOwnDemotion(Runnable listener) {
+        ownDemotionListener = listener;
     }
 
     boolean isDemoted(NodeId node) {
@@ -91,6 +96,7 @@ final class Demotions {
             }
             peers.forEach(announce);
             demote(context.id());
+            ownDemotionListener.run();
         }
     }
 

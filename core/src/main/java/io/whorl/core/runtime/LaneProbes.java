@@ -1,6 +1,7 @@
 package io.whorl.core.runtime;
 
 import io.whorl.core.coordinate.PeerNetwork;
+import io.whorl.core.coordinate.Vacancies.VacancyNotice;
 import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RegisterMessage;
@@ -11,11 +12,12 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.SendResult;
 import java.util.Arrays;
+import java.util.BitSet;
 
 /**
  * Connects a node's {@link PeerMonitor} to its messages. A probe is a read of a bucket that cannot exist. Every release
  * rejects that on the lane of its partition, without reading the disk. The key of such a read can carry a notice for
- * {@link Demotions}. Thread-safe.
+ * {@link Demotions}, or a {@link VacancyNotice}. Thread-safe.
  */
 public final class LaneProbes implements PeerMonitor.PeerProber {
 
@@ -23,6 +25,9 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
     private static final byte[] PLAIN = {0};
     private static final byte[] RECEIVER_IS_SLOW = {1};
     private static final byte[] SENDER_IS_DEMOTED = {2};
+
+    /** Followed by one bit for each partition. */
+    private static final byte SENDER_HAS_VACANCIES = 3;
 
     /** A lane drops a request that has waited for longer than its timeout. */
     private static final long TIMEOUT_NANOS = 10_000_000_000L;
@@ -48,11 +53,30 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
                         && rejection.replica().bucket() == NO_BUCKET);
     }
 
-    /** Returns true if the message announces that its sender is demoted. */
-    public static boolean announcesDemotion(Message message) {
-        return message instanceof ReplicaMessage.Read read
+    /** Returns the notice that a message of the given epoch carries, or null. */
+    public static VacancyNotice vacanciesIn(Message message, long epoch) {
+        if (message instanceof ReplicaMessage.Read read
                 && isProbe(read)
-                && Arrays.equals(read.key(), SENDER_IS_DEMOTED);
+                && read.key().length > 1
+                && read.key()[0] == SENDER_HAS_VACANCIES) {
+            return new VacancyNotice(
+                    read.request(), epoch, BitSet.valueOf(Arrays.copyOfRange(read.key(), 1, read.key().length)));
+        }
+        return null;
+    }
+
+    /** Returns a probe that carries a {@link VacancyNotice}. */
+    public Message withVacancies(BitSet partitions) {
+        byte[] bits = partitions.toByteArray();
+        byte[] notice = new byte[1 + bits.length];
+        notice[0] = SENDER_HAS_VACANCIES;
+        System.arraycopy(bits, 0, notice, 1, bits.length);
+        return probe(nextRequestNumber(), 0, notice);
+    }
+
+    /** Sets the task that runs on the cluster lane whenever this node has announced its demotion. */
+    public void onOwnDemotion(Runnable listener) {
+        demotions.onOwnDemotion(listener);
     }
 
     PeerMonitor monitor() {
@@ -124,9 +148,12 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
     }
 
     private boolean send(NodeId peer, long number, int partition, byte[] notice) {
-        Message probe = new ReplicaMessage.Read(
+        return network.send(peer, context.epoch(), probe(number, partition, notice)) != SendResult.UNREACHABLE;
+    }
+
+    private static Message probe(long number, int partition, byte[] notice) {
+        return new ReplicaMessage.Read(
                 number, new ReplicaId(NO_BUCKET, partition), 0, notice, false, false, TIMEOUT_NANOS);
-        return network.send(peer, context.epoch(), probe) != SendResult.UNREACHABLE;
     }
 
     @Override

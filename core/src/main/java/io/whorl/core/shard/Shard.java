@@ -59,6 +59,7 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.transfer.SlotMover;
 import io.whorl.core.transfer.StoppedReads;
 import io.whorl.core.version.DotSet;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -90,6 +91,7 @@ public final class Shard {
     final AntiEntropy antiEntropy;
     final SlotMover transfers;
     public final ShardContext context;
+    public final VacancyExchange vacancies;
     public final RequestTable requests;
     public final ReplicaService service;
     public final LaneRetirement retirement;
@@ -223,6 +225,7 @@ public final class Shard {
                 requestIds,
                 cluster::isLost,
                 this::onQuarantine);
+        vacancies = new VacancyExchange(context, outbox, ownsPartition);
         shardRequests = new ShardRequests(context, registers, inbox.deadlines, this::onQuarantine);
     }
 
@@ -434,6 +437,7 @@ public final class Shard {
         statusReporter.publish();
         if (first) {
             repairScheduler.start();
+            vacancies.declareIfStarting(context.peerIncarnations().keySet());
         }
         handover.onStateAdopted();
         epochExchange.onStateChanged();
@@ -459,13 +463,9 @@ public final class Shard {
             forgetSender(before);
         }
         context.roles().onArrived(peer);
+        vacancies.declareIfStarting(List.of(peer));
         antiEntropy.onConnected(peer, incarnation);
         handover.onTargetReturned(peer);
-    }
-
-    /** Called when a peer announces that it is too slow to coordinate updates. */
-    public void onDemoted(NodeId peer) {
-        context.roles().onDemoted(peer);
     }
 
     /** Starts to send a peer the writes that it has missed, after it was suspected or dead and responds again. */
@@ -481,6 +481,7 @@ public final class Shard {
         if (known != null && known == incarnation) {
             disconnectedPeers.add(peer);
             onDisturbance();
+            context.roles().onDisconnected(incarnation);
             requests.onDisconnected(peer);
             antiEntropy.onDisconnected(peer);
             followers.onDisconnected(peer);
@@ -501,6 +502,7 @@ public final class Shard {
 
     private void forgetSender(long incarnation) {
         service.forgetSender(incarnation);
+        context.roles().forgetSender(incarnation);
         registers.forgetSender(incarnation);
     }
 

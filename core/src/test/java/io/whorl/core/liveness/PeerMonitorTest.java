@@ -180,6 +180,22 @@ class PeerMonitorTest implements PeerMonitor.PeerProber {
     }
 
     @Test
+    void a_slow_peer_is_not_silent_once_it_answers_again_after_a_long_pause() {
+        latencies.put(A, 300 * MILLI);
+        load(3_000);
+        pauseA(3_500);
+        load(3_700);
+        assertThat(monitor.isSilent(A)).isTrue();
+
+        load(110);
+        for (int i = 0; i < 300; i++) {
+            assertThat(monitor.isSilent(A)).isFalse();
+            load(10);
+        }
+        assertThat(monitor.isSlow(A)).isTrue();
+    }
+
+    @Test
     void a_peer_that_connects_under_load_is_avoided_until_it_keeps_up() {
         load(1_000);
         monitor.onConnected(A);

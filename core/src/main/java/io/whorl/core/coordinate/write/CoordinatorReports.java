@@ -19,10 +19,10 @@ final class CoordinatorReports {
     private CoordinatorReports() {}
 
     /** Returns the nodes whose report is expected and has not arrived. */
-    static List<NodeId> awaited(ShardContext shard, RequestParameters params, SlotTally tally) {
+    static List<NodeId> awaited(ShardContext shard, RequestParameters params, long beganAt, SlotTally tally) {
         List<NodeId> awaited = new ArrayList<>(0);
         for (NodeId node : params.slots(shard).readers()) {
-            if (tally.isOutstanding(node) && isExpectedFrom(shard, params, node)) {
+            if (tally.isOutstanding(node) && isExpectedFrom(shard, params, beganAt, node)) {
                 awaited.add(node);
             }
         }
@@ -30,7 +30,7 @@ final class CoordinatorReports {
     }
 
     /** If write quorums do not overlap, no report is expected: a write then removes only what it happens to meet. */
-    static boolean isExpectedFrom(ShardContext shard, RequestParameters params, NodeId node) {
+    static boolean isExpectedFrom(ShardContext shard, RequestParameters params, long beganAt, NodeId node) {
         PlantedBugs bugs = shard.bugs();
         if (bugs.has(PlantedBug.DELETE_SKIPS_FIRST_REPLICA)) {
             return false;
@@ -39,7 +39,7 @@ final class CoordinatorReports {
         return !node.equals(shard.self())
                 && slots.isReader(node)
                 && 2 * params.writeQuorum(shard) > slots.readSlotCount()
-                && (params.bucket().options().counters() || shard.roles().mayBeWith(node, params))
+                && (params.bucket().options().counters() || shard.roles().mayBeWith(node, params, beganAt))
                 && shard.peers().mayBeServing(node);
     }
 

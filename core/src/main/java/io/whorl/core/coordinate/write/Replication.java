@@ -261,7 +261,6 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     private boolean send(NodeId node, ReplicaMessage message) {
         SendResult sent = shard.isReachable(node) ? shard.send(node, inFormFor(node, message)) : SendResult.UNREACHABLE;
         if (sent == SendResult.SENT) {
-
             return true;
         }
         if (sent == SendResult.FULL ? mayRetry(node) : expectsReportFrom(node)) {
@@ -388,7 +387,6 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             // The epoch with the new slots is on its way. No further node is asked until it arrives.
             phase = ReplicationPhase.AWAITING_EPOCH;
             cancelOverdueTimer();
-
         } else if (rejection.reason() == RejectionReason.OVERLOADED && mayRetry(from)) {
             retryLater(from);
             sendToFallbacks();
@@ -612,7 +610,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             return false;
         }
         sendToReturnedNodes();
-        for (NodeId node : CoordinatorReports.awaited(shard, params, tally)) {
+        for (NodeId node : CoordinatorReports.awaited(shard, params, writeStartedAt, tally)) {
             if (keepsWaitingFor(node)) {
                 if (reportWait.tryResend()) {
                     shard.send(node, inFormFor(node, replicateMessage()));
@@ -652,12 +650,13 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         boolean mayAct = completion.isCallerNotified()
                 ? mayActOnLateReport()
                 : localWrite.deletesAll() || localWrite.supersedesUpdates();
-        return mayAct && CoordinatorReports.isExpectedFrom(shard, params, node);
+        return mayAct && CoordinatorReports.isExpectedFrom(shard, params, writeStartedAt, node);
     }
 
     private boolean awaitsLateReport() {
         return mayActOnLateReport()
-                && !CoordinatorReports.awaited(shard, params, tally).isEmpty();
+                && !CoordinatorReports.awaited(shard, params, writeStartedAt, tally)
+                        .isEmpty();
     }
 
     /** A much later report may come from across a network partition, where updates have read only fallback nodes. */

@@ -65,7 +65,6 @@ final class ReportWait {
             timer = shard.schedule(
                     Math.min(remainingNanos, shard.peers().monitor().nanosUntilSilent(node)), recheck);
         } else {
-
             shard.peers().onTimeout(node);
         }
         return remainingNanos > 0;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.config.InboxLimits;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.OrderMessage;
@@ -99,20 +100,97 @@ class SickReplicaTest extends KeyRaceFixture {
                 .isZero();
     }
 
+    private static boolean declaresVacancies(SentMessage message) {
+        return LaneProbes.isProbe(message.envelope().message())
+                && message.envelope().message() instanceof ReplicaMessage.Read probe
+                && probe.key().length > 1;
+    }
+
     @Test
-    void deletes_wait_for_a_slow_coordinator_only_until_it_has_granted_their_node_the_role() {
+    void deletes_wait_for_a_slow_coordinator_until_it_has_given_up_the_role() {
         start(BucketOptions.builder());
         slowDown(message -> message.to() == first || message.from() == first);
-        world.holds = message -> message.is(OrderMessage.Claim.class) && message.to() == first;
+        world.loses = SickReplicaTest::declaresVacancies;
         keepWriting(3_000);
-        update(second, "pen", read(second, 2));
-        keepWriting(1_500);
         assertThat(deletesAtOnce()).isFalse();
 
-        world.holds = message -> false;
-        world.release();
-        keepWriting(3_000);
+        world.loses = message -> false;
+        keepWriting(1_500);
         assertThat(deletesAtOnce()).isTrue();
+    }
+
+    @Test
+    void a_slow_coordinator_gives_up_the_role_within_three_round_trips() {
+        start(BucketOptions.builder());
+        keepWriting(1_000);
+        slowDown(message -> message.to() == first || message.from() == first);
+        keepWriting(900);
+
+        assertThat(deletesAtOnce()).isTrue();
+    }
+
+    @Test
+    void deletes_wait_for_a_demoted_node_whose_update_is_in_flight() {
+        start(BucketOptions.builder());
+        world.holds = message -> message.from() == first && isWrite(message);
+        RecordingCallback<WriteResult> update = update("book+pen", read(first, 2));
+        slowDown(message -> message.to() == first || message.from() == first);
+        keepWriting(2_000);
+        assertThat(world.sent).anyMatch(SickReplicaTest::declaresVacancies);
+
+        release(List.of(update, third.write(bucket, KEY, Mutation.delete(), 0)));
+
+        assertValues();
+    }
+
+    private void restartFirst() {
+        first.close();
+        world.run(2_000);
+        first.kill();
+        world.run(10_000);
+        first.start();
+        world.until(() -> first.ready);
+        world.run(20);
+    }
+
+    @Test
+    void deletes_wait_for_a_restarted_node_only_once_it_has_claimed_the_role() {
+        start(BucketOptions.builder());
+        restartFirst();
+        slowDown(message -> message.to() == first && isWrite(message));
+        ReadResult beforeDelete = read(first, 2);
+        assertThat(deletesAtOnce()).isTrue();
+
+        assertThat(await(update("book+pen", beforeDelete)).result.conflict()).isPresent();
+        assertThat(deletesAtOnce()).isFalse();
+    }
+
+    @Test
+    void a_notice_that_a_claim_has_overtaken_frees_no_delete() {
+        start(BucketOptions.builder());
+        world.holds = SickReplicaTest::declaresVacancies;
+        restartFirst();
+        assertThat(world.held).isNotEmpty();
+        release(List.of(await(update("book+pen", read(first, 2)))));
+        slowDown(message -> message.to() == first);
+
+        assertThat(deletesAtOnce()).isFalse();
+    }
+
+    @Test
+    void a_notice_frees_no_delete_that_began_before_it() {
+        start(BucketOptions.builder());
+        world.holds = SickReplicaTest::declaresVacancies;
+        restartFirst();
+        world.loses = message -> message.to() == first && isWrite(message);
+        slowDown(message -> message.to() == second);
+        RecordingCallback<WriteResult> earlier = third.write(bucket, KEY, Mutation.delete(), 0);
+        release(List.of());
+        RecordingCallback<WriteResult> later = third.write(bucket, KEY, Mutation.delete(), 0);
+        world.run(200);
+
+        assertThat(later.result).isNotNull();
+        assertThat(earlier.isDone()).isFalse();
     }
 
     private boolean deletesAtOnce() {
