@@ -57,21 +57,24 @@ final class RepairedTables {
             if (table == null) {
                 continue;
             }
-            if (!space.admitsPurge(table.size())) {
+            if (!space.admitsPurge(table.size()) || !ExitGuard.tryRun(() -> compact(rocks, table))) {
                 return;
-            }
-            try (CompactionOptions options = new CompactionOptions()) {
-                rocks.db()
-                        .compactFiles(
-                                options,
-                                rocks.family(RocksHandles.spaceOf(table).orElseThrow()),
-                                List.of(table.fileName()),
-                                table.level(),
-                                0,
-                                null);
             }
         }
         Files.deleteIfExists(list);
+    }
+
+    private static void compact(RocksHandles rocks, LiveFileMetaData table) throws RocksDBException {
+        try (CompactionOptions options = new CompactionOptions()) {
+            rocks.db()
+                    .compactFiles(
+                            options,
+                            rocks.family(RocksHandles.spaceOf(table).orElseThrow()),
+                            List.of(table.fileName()),
+                            table.level(),
+                            0,
+                            null);
+        }
     }
 
     List<String> names() throws IOException {

@@ -139,7 +139,7 @@ final class TieredCompactor implements AutoCloseable {
         mergedAt = checkedAt;
         List<String> names = files.stream().map(SstFileMetaData::fileName).toList();
         try (CompactionOptions options = new CompactionOptions()) {
-            rocks.db().compactFiles(options, records, names, 0, 0, null);
+            ExitGuard.tryRun(() -> rocks.db().compactFiles(options, records, names, 0, 0, null));
         }
     }
 
