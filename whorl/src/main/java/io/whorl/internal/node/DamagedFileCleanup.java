@@ -1,6 +1,7 @@
 package io.whorl.internal.node;
 
 import io.whorl.core.cluster.ReplicaSurvey;
+import io.whorl.core.node.Node;
 import io.whorl.core.node.NodeMonitor;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Lane;
@@ -48,6 +49,7 @@ final class DamagedFileCleanup {
     private static final int MAX_PAUSE_DOUBLINGS = 10;
 
     private final SelfReplacement replacement;
+    private final Node gateway;
     private final NodeMonitor node;
     private final ReplicaSurvey survey;
     private final Lane lane;
@@ -64,11 +66,11 @@ final class DamagedFileCleanup {
     private boolean wasStable;
     private volatile boolean isStopped;
 
-    DamagedFileCleanup(
-            SelfReplacement replacement, NodeMonitor node, ReplicaSurvey survey, Lane lane, ThreadFactory threads) {
+    DamagedFileCleanup(SelfReplacement replacement, Node node, Lane lane, ThreadFactory threads) {
         this.replacement = replacement;
-        this.node = node;
-        this.survey = survey;
+        this.gateway = node;
+        this.node = node.monitor();
+        this.survey = node.dataReports().survey();
         this.lane = lane;
         this.threads = threads;
         this.nextPassAt = lane.nanoTime();
@@ -128,7 +130,17 @@ final class DamagedFileCleanup {
             files.addAll(DatabaseFile.list(databases.element().path()));
             hasNeededFile = false;
         }
-        node.findReplicatedDots(new LaneResults<>(node, lane, this::beginStep));
+        // The rebuild reads every register from a majority. Before its end, registers go only if nothing else has made
+        // room.
+        if (isStable || passes < PASSES_BEFORE_WARNING - 1) {
+            findReplicatedDots(isStable);
+        } else {
+            new RegisterReadCheck(gateway, lane, state, this::findReplicatedDots).start();
+        }
+    }
+
+    private void findReplicatedDots(boolean includesRegisters) {
+        node.findReplicatedDots(new LaneResults<>(node, lane, reports -> beginStep(reports, includesRegisters)));
     }
 
     /** The files stay until the rebuild has ended, unless the rebuild needs their space. An absent member may be damaged. */
@@ -139,12 +151,9 @@ final class DamagedFileCleanup {
                 && survey.arePeersIntact();
     }
 
-    private void beginStep(List<Map<ReplicaId, DotSet>> reports) {
+    private void beginStep(List<Map<ReplicaId, DotSet>> reports, boolean includesRegisters) {
         Map<ReplicaId, DotSet> dots = new TreeMap<>();
         reports.forEach(dots::putAll);
-        // The rebuild reads every register from a majority. Before its end, registers go only if nothing else has made
-        // room.
-        boolean includesRegisters = wasStable || passes >= PASSES_BEFORE_WARNING - 1;
         ReplicatedWrites writes = new ReplicatedWrites(
                 node.state().orElseThrow(), dots, databases.element().lastRetirement(), includesRegisters);
         List<Path> candidates = List.copyOf(files);

@@ -44,7 +44,7 @@ final class ReplacementMonitor {
         this.replacement = replacement;
         this.node = node.monitor();
         this.survey = node.dataReports().survey();
-        this.cleanup = new DamagedFileCleanup(replacement, this.node, survey, lane, threads);
+        this.cleanup = new DamagedFileCleanup(replacement, node, lane, threads);
         this.lane = lane;
         this.stop = stop;
     }
