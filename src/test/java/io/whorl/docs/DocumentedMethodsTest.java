@@ -95,11 +95,11 @@ class DocumentedMethodsTest {
 
     @Test
     void detects_a_missing_class_or_method() {
-        String wrong = "`Replica.writes`, `Nowhere.write`, `Record.joi`, `ReplicaMessage.Pull.nothing`";
-        String right = "`Replica.write`, `Record.join(other)`, `ReplicaMessage.Pull.seen`, `README.md`";
+        String wrong = "`Replica.writes`, `Nowhere.write`, `Record.joi`, `TransferMessage.Pull.nothing`";
+        String right = "`Replica.write`, `Record.join(other)`, `TransferMessage.Pull.seen`, `README.md`";
 
         assertThat(missing(methodsIn(wrong)))
-                .containsExactly("Replica.writes", "Nowhere.write", "Record.joi", "ReplicaMessage.Pull.nothing");
+                .containsExactly("Replica.writes", "Nowhere.write", "Record.joi", "TransferMessage.Pull.nothing");
         assertThat(methodsIn(right)).hasSize(3);
         assertThat(missing(methodsIn(right))).isEmpty();
     }

@@ -18,6 +18,7 @@ import io.whorl.api.Subscription;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.internal.catalog.ConsumerGroups;
 import io.whorl.internal.catalog.ConsumerGroups.GroupSummary;
 import io.whorl.support.CapturedLog;
@@ -221,7 +222,7 @@ class ConsumerGroupTest {
             cluster.settle();
             SimulatedHost host = cluster.hosts().get(1);
             cluster.network().conditions().lostMessages = (to, message) -> message instanceof ReplicaMessage.Replicate
-                    || message instanceof ReplicaMessage.Pull
+                    || message instanceof TransferMessage.Pull
                     || message instanceof HintMessage;
             host.disk().faults().holdSyncsUntil(world.now() + LIMIT.toNanos());
 

@@ -11,7 +11,7 @@ import io.whorl.api.Scan;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.IndexMessage.ScanIndex;
 import io.whorl.core.message.Message;
-import io.whorl.core.message.ReplicaMessage.ScanKeys;
+import io.whorl.core.message.ScanMessage.ScanKeys;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;

@@ -1,6 +1,6 @@
 package io.whorl.core.message;
 
-import io.whorl.core.message.ReplicaMessage.CountReport;
+import io.whorl.core.message.ScanMessage.CountReport;
 import io.whorl.core.version.DotSet;
 import java.util.List;
 import java.util.function.UnaryOperator;

@@ -44,7 +44,7 @@ public sealed interface IndexMessage extends ReplicaMessage {
             List<Integer> partitions,
             CandidateRange range,
             long timeoutNanos,
-            CountQuery count,
+            ScanMessage.CountQuery count,
             boolean despiteStop,
             boolean local)
             implements IndexMessage, PeerRequest {

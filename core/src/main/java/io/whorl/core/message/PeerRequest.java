@@ -10,6 +10,9 @@ import io.whorl.core.ring.ReplicaId;
  */
 public sealed interface PeerRequest extends Message
         permits ReplicaRequest,
+                ScanMessage.ScanKeys,
+                TransferMessage.Pull,
+                TransferMessage.Stream,
                 CrossZoneMessage.CrossZoneReplicate,
                 OrderMessage.Claim,
                 OrderMessage.SubtotalClaim,

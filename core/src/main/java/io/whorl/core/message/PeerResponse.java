@@ -8,6 +8,9 @@ import io.whorl.core.message.ReplicaMessage.ReplicaResponse;
  */
 public sealed interface PeerResponse extends Message
         permits ReplicaResponse,
+                ScanMessage.ScanResponse,
+                TransferMessage.PullResponse,
+                TransferMessage.StreamResponse,
                 CrossZoneMessage.DirectAcknowledge,
                 OrderMessage.ClaimResponse,
                 OrderMessage.SubtotalGrant,

@@ -6,6 +6,7 @@ import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.NodeId;
@@ -413,12 +414,12 @@ public final class AntiEntropy {
      * full one.
      */
     public boolean mustDefer(Message message) {
-        if (message instanceof ReplicaMessage.Stream) {
+        if (message instanceof TransferMessage.Stream) {
             return throttle.isPacing();
         }
-        boolean movesRecords = message instanceof ReplicaMessage.Pull
-                || message instanceof ReplicaMessage.PullResponse
-                || message instanceof ReplicaMessage.StreamResponse
+        boolean movesRecords = message instanceof TransferMessage.Pull
+                || message instanceof TransferMessage.PullResponse
+                || message instanceof TransferMessage.StreamResponse
                 || message instanceof RepairMessage.Push;
         return movesRecords && throttle.isPacing() && !throttle.isQueueFull();
     }
@@ -429,7 +430,7 @@ public final class AntiEntropy {
     }
 
     /** Serves a peer's pull, or offers a stream instead. */
-    public void serve(Delivery delivery, Replica replica, ReplicaMessage.Pull pull) {
+    public void serve(Delivery delivery, Replica replica, TransferMessage.Pull pull) {
         onDisturbance();
         recordMessage(delivery.from());
         RepairExchange exchange = exchange(pull.replica(), delivery.from());
@@ -441,7 +442,7 @@ public final class AntiEntropy {
     }
 
     /** Serves a peer's request for the next page of a stream. */
-    public void serve(Delivery delivery, Replica replica, ReplicaMessage.Stream stream) {
+    public void serve(Delivery delivery, Replica replica, TransferMessage.Stream stream) {
         responder.serve(delivery, replica, stream);
     }
 
@@ -473,8 +474,8 @@ public final class AntiEntropy {
 
     /** Returns true if the message has records or keys that anti-entropy has requested. */
     public boolean isResponse(ReplicaMessage message) {
-        return message instanceof ReplicaMessage.PullResponse
-                || message instanceof ReplicaMessage.StreamResponse
+        return message instanceof TransferMessage.PullResponse
+                || message instanceof TransferMessage.StreamResponse
                 || missedDeletes.awaits(message);
     }
 
@@ -491,9 +492,9 @@ public final class AntiEntropy {
         if (exchange == null || !exchange.local().isRepairable()) {
             return;
         }
-        if (response instanceof ReplicaMessage.PullResponse pulled) {
+        if (response instanceof TransferMessage.PullResponse pulled) {
             peerRepair(from).onResponse(exchange, pulled);
-        } else if (response instanceof ReplicaMessage.StreamResponse streamed) {
+        } else if (response instanceof TransferMessage.StreamResponse streamed) {
             peerRepair(from).onResponse(exchange, streamed);
         } else if (response instanceof ReplicaMessage.RequestRejected rejection) {
             peerRepair(from).onRejected(exchange, rejection);

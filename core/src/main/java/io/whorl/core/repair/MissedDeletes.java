@@ -1,6 +1,7 @@
 package io.whorl.core.repair;
 
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.ScanMessage;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
@@ -97,9 +98,9 @@ final class MissedDeletes {
                 && exchange.hasMissingDots();
     }
 
-    private ReplicaMessage.ScanKeys scanOf(Replica replica) {
+    private ScanMessage.ScanKeys scanOf(Replica replica) {
         byte[] from = comparedUpTo == null ? new byte[0] : Arrays.copyOf(comparedUpTo, comparedUpTo.length + 1);
-        return new ReplicaMessage.ScanKeys(
+        return new ScanMessage.ScanKeys(
                 request.getAsLong(),
                 replica.id(),
                 replica.fingerprint(),
@@ -127,7 +128,7 @@ final class MissedDeletes {
         long startedAt = shard.now();
         request = OptionalLong.empty();
         LocalReplica local = remaining.element().local();
-        if (response instanceof ReplicaMessage.ScanResponse page && local.isRepairable()) {
+        if (response instanceof ScanMessage.ScanResponse page && local.isRepairable()) {
             if (!StorageFailure.runUnlessFull(() -> advanceTo(mergeDeletes(local.replica(), page)))) {
                 return; // The next round asks for this page again.
             }
@@ -140,7 +141,7 @@ final class MissedDeletes {
     }
 
     /** Returns the last key that was compared, or null at the end of the replica. */
-    private byte[] mergeDeletes(Replica replica, ReplicaMessage.ScanResponse page) {
+    private byte[] mergeDeletes(Replica replica, ScanMessage.ScanResponse page) {
         Map<byte[], Record> listed = new TreeMap<>(Arrays::compareUnsigned);
         page.entries().forEach(entry -> listed.put(entry.key(), entry.record()));
         List<byte[]> keys = replica.repair().keys(comparedUpTo, page.upTo(), MAX_KEYS_PER_PAGE);

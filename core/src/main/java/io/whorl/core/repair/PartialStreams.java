@@ -2,7 +2,7 @@ package io.whorl.core.repair;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.repair.MissingKeys.MissingPage;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.ReplicaId;
@@ -119,7 +119,7 @@ final class PartialStreams {
     }
 
     /** Returns a page of the keys that the requester has missed, or empty if they are not all listed. */
-    Optional<MissingPage> page(Replica replica, ReplicaMessage.Stream request, int maxRecords, int maxBytes) {
+    Optional<MissingPage> page(Replica replica, TransferMessage.Stream request, int maxRecords, int maxBytes) {
         OfferedStream stream = offered.get(replica.id());
         boolean isListed =
                 stream != null && unlisted(stream, replica, request.seen()).isEmpty();

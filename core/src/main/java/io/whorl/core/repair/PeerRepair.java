@@ -5,6 +5,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.NodeId;
@@ -434,7 +435,7 @@ final class PeerRepair {
         sendDueRequests();
     }
 
-    void onResponse(RepairExchange exchange, ReplicaMessage.PullResponse response) {
+    void onResponse(RepairExchange exchange, TransferMessage.PullResponse response) {
         if (tryReceive(exchange, response.request(), response.entries())) {
             ReplicaId id = response.replica();
             long startedAt = shard.now();
@@ -449,7 +450,7 @@ final class PeerRepair {
         }
     }
 
-    void onResponse(RepairExchange exchange, ReplicaMessage.StreamResponse response) {
+    void onResponse(RepairExchange exchange, TransferMessage.StreamResponse response) {
         if (!tryReceive(exchange, response.request(), response.entries())
                 || !exchange.receiver().isOpen()) {
             return;
@@ -464,7 +465,7 @@ final class PeerRepair {
         }
     }
 
-    private void mergePage(RepairExchange exchange, ReplicaMessage.StreamResponse response) {
+    private void mergePage(RepairExchange exchange, TransferMessage.StreamResponse response) {
         if (!exchange.local().isRepairable() || !exchange.receiver().isMerging(response)) {
             return;
         }

@@ -6,6 +6,7 @@ import io.whorl.core.congestion.TransferWindow;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
@@ -433,7 +434,7 @@ final class RepairExchange {
                 shard,
                 ExchangePhase.PULLING,
                 id,
-                new ReplicaMessage.Pull(
+                new TransferMessage.Pull(
                         id,
                         replica.id(),
                         replica.fingerprint(),
@@ -462,7 +463,7 @@ final class RepairExchange {
                 shard,
                 ExchangePhase.STREAMING,
                 id,
-                new ReplicaMessage.Stream(
+                new TransferMessage.Stream(
                         id,
                         replica.id(),
                         replica.fingerprint(),
@@ -527,7 +528,7 @@ final class RepairExchange {
      * Merges the response to a pull. Returns true if a stream should follow, because the peer offers one or has pruned
      * missing dots.
      */
-    boolean onPullResponse(ReplicaContext shard, ReplicaMessage.PullResponse response) {
+    boolean onPullResponse(ReplicaContext shard, TransferMessage.PullResponse response) {
         marks.addPeerDots(response.seen(), response.durable());
         List<IncomingRecord> records = new ArrayList<>(response.entries().size());
         for (ReplicaMessage.KeyedRecord entry : response.entries()) {

@@ -5,6 +5,7 @@ import io.whorl.core.message.PeerRequest;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
@@ -52,7 +53,7 @@ final class RepairResponder {
     }
 
     /** Serves a pull. */
-    void serve(Delivery delivery, Replica replica, ReplicaMessage.Pull pull) {
+    void serve(Delivery delivery, Replica replica, TransferMessage.Pull pull) {
         if (rejectIfOverLimit(delivery, pull)) {
             return;
         }
@@ -66,7 +67,7 @@ final class RepairResponder {
         limiter.spend(RecordSizes.of(missing.entries()));
         shard.respond(
                 delivery,
-                new ReplicaMessage.PullResponse(
+                new TransferMessage.PullResponse(
                         pull.request(),
                         replica.id(),
                         replica.seen(),
@@ -79,13 +80,13 @@ final class RepairResponder {
     }
 
     /** Serves the next page of a stream. */
-    void serve(Delivery delivery, Replica replica, ReplicaMessage.Stream stream) {
+    void serve(Delivery delivery, Replica replica, TransferMessage.Stream stream) {
         if (rejectIfOverLimit(delivery, stream)) {
             return;
         }
         long startedAt = shard.now();
         int maxBytes = throttle.limitPage(clamp(stream.maxBytes()));
-        ReplicaMessage.StreamResponse response = stream.seen() == null
+        TransferMessage.StreamResponse response = stream.seen() == null
                 ? fullPage(replica, stream, maxBytes, replica.seen().minus(replica.owed()))
                 : partialPage(replica, stream, maxBytes, replicatedExcept(delivery.from(), replica));
         limiter.spend(RecordSizes.of(response.entries()));
@@ -93,15 +94,15 @@ final class RepairResponder {
         throttle.recordStep(startedAt);
     }
 
-    private static ReplicaMessage.StreamResponse fullPage(
-            Replica replica, ReplicaMessage.Stream stream, int maxBytes, DotSet replicated) {
+    private static TransferMessage.StreamResponse fullPage(
+            Replica replica, TransferMessage.Stream stream, int maxBytes, DotSet replicated) {
         RecordPage page = replica.repair().page(stream.after(), MAX_RECORDS_PER_PAGE, maxBytes);
         List<ReplicaMessage.KeyedRecord> entries =
                 new ArrayList<>(page.entries().size());
         for (StoredRecord entry : page.entries()) {
             entries.add(new ReplicaMessage.KeyedRecord(entry.key(), entry.record(), DotSet.empty()));
         }
-        return new ReplicaMessage.StreamResponse(
+        return new TransferMessage.StreamResponse(
                 stream.request(), replica.id(), replica.seen(), entries, page.upTo(), replicated, false);
     }
 
@@ -109,12 +110,12 @@ final class RepairResponder {
      * Returns the next page of a partial stream. While the missed keys are still being listed, that is a full page of one
      * record.
      */
-    private ReplicaMessage.StreamResponse partialPage(
-            Replica replica, ReplicaMessage.Stream stream, int maxBytes, DotSet replicated) {
+    private TransferMessage.StreamResponse partialPage(
+            Replica replica, TransferMessage.Stream stream, int maxBytes, DotSet replicated) {
         boolean isListing = partialStreams.listMore(replica, stream.seen(), shard.now());
-        ReplicaMessage.StreamResponse response = partialStreams
+        TransferMessage.StreamResponse response = partialStreams
                 .page(replica, stream, MAX_RECORDS_PER_PAGE, maxBytes)
-                .map(page -> new ReplicaMessage.StreamResponse(
+                .map(page -> new TransferMessage.StreamResponse(
                         stream.request(), replica.id(), replica.seen(), page.entries(), page.upTo(), replicated, true))
                 .orElseGet(() -> fullPage(replica, stream, isListing ? 1 : maxBytes, replicated));
         if (response.upTo() == null) {

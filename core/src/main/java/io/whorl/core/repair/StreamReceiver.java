@@ -3,6 +3,7 @@ package io.whorl.core.repair;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
@@ -38,7 +39,7 @@ final class StreamReceiver {
     private DotSet initialSeen;
 
     private byte[] upTo;
-    private ReplicaMessage.StreamResponse page;
+    private TransferMessage.StreamResponse page;
 
     private int mergedEntries;
     private long timeoutStart;
@@ -67,7 +68,7 @@ final class StreamReceiver {
     }
 
     /** Returns true if the given page is the one being merged. */
-    boolean isMerging(ReplicaMessage.StreamResponse response) {
+    boolean isMerging(TransferMessage.StreamResponse response) {
         return page == response;
     }
 
@@ -147,7 +148,7 @@ final class StreamReceiver {
      * Accepts a page. Returns false if the source's seen-set has shrunk since the stream began, in which case the
      * stream cannot continue.
      */
-    boolean acceptPage(ReplicaMessage.StreamResponse response) {
+    boolean acceptPage(TransferMessage.StreamResponse response) {
         // The peer's initial seen-set is covered once every key has been read at that instant or later.
         // A partial stream leaves the dots that another replica may lack to a pull, which adds them to the log.
         if (initialSeen == null) {

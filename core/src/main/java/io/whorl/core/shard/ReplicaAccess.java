@@ -7,6 +7,7 @@ import io.whorl.core.message.Delivery;
 import io.whorl.core.message.PeerRequest;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.ScanMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
@@ -133,7 +134,7 @@ final class ReplicaAccess {
 
     private static boolean isLocalRead(PeerRequest request) {
         return (request instanceof ReplicaMessage.Read read && read.local())
-                || (request instanceof ReplicaMessage.ScanKeys scan && scan.local());
+                || (request instanceof ScanMessage.ScanKeys scan && scan.local());
     }
 
     void rejectNotReplicaNode(Delivery delivery, PeerRequest request) {

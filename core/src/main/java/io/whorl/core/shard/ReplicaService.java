@@ -18,6 +18,8 @@ import io.whorl.core.message.PeerRequest;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.ScanMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.replica.BatchMergeResult;
@@ -68,7 +70,7 @@ public final class ReplicaService {
 
     /** @param delivery a delivery whose epoch is not newer than the lane's */
     void serve(Delivery delivery, PeerRequest request) {
-        if (request instanceof ReplicaMessage.ScanKeys || request instanceof IndexMessage.ScanIndex) {
+        if (request instanceof ScanMessage.ScanKeys || request instanceof IndexMessage.ScanIndex) {
             serveRead(delivery, request);
         } else if (request instanceof ReplicaMessage.ReplicateAll || request instanceof CrossZoneReplicate) {
             replicate(delivery, request);
@@ -85,10 +87,10 @@ public final class ReplicaService {
             shard.roles().serve(delivery, claim);
         } else if (request instanceof SubtotalClaim claim) {
             shard.subtotalGrants().serve(claim, response -> shard.respond(delivery, response));
-        } else if (request instanceof ReplicaMessage.Pull pull) {
+        } else if (request instanceof TransferMessage.Pull pull) {
             access.withReplica(
                     delivery, pull, ReplicaHealth.SALVAGED, replica -> antiEntropy.serve(delivery, replica, pull));
-        } else if (request instanceof ReplicaMessage.Stream stream) {
+        } else if (request instanceof TransferMessage.Stream stream) {
             access.withReplica(
                     delivery, stream, ReplicaHealth.SALVAGED, replica -> antiEntropy.serve(delivery, replica, stream));
         }
@@ -117,11 +119,11 @@ public final class ReplicaService {
         } else if (request instanceof IndexMessage.ScanIndex scan) {
             queueQuery(delivery, scan);
         } else {
-            scan(delivery, (ReplicaMessage.ScanKeys) request);
+            scan(delivery, (ScanMessage.ScanKeys) request);
         }
     }
 
-    private void scan(Delivery delivery, ReplicaMessage.ScanKeys scan) {
+    private void scan(Delivery delivery, ScanMessage.ScanKeys scan) {
         if (access.isStale(delivery, scan)) {
             access.rejectStale(delivery, scan);
         } else if (!access.isReader(scan.replica())) {

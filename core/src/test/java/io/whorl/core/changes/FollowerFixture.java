@@ -12,6 +12,7 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.node.Node;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.testing.RecordingCallback;
@@ -36,7 +37,7 @@ import java.util.function.UnaryOperator;
 abstract class FollowerFixture {
     static final Predicate<SentMessage> NOTHING = message -> false;
     static final Predicate<SentMessage> RECORDS = message -> message.is(ReplicaMessage.Replicate.class);
-    static final Predicate<SentMessage> REPAIR = message -> message.is(ReplicaMessage.Pull.class);
+    static final Predicate<SentMessage> REPAIR = message -> message.is(TransferMessage.Pull.class);
 
     final TestWorld world = new TestWorld(35);
     final MapListener map = new MapListener();

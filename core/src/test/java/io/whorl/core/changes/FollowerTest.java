@@ -14,7 +14,7 @@ import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.FollowMessage.FollowSource;
 import io.whorl.core.message.Mutation;
-import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.spi.Space;
@@ -204,7 +204,7 @@ class FollowerTest extends FollowerFixture {
 
         heal();
 
-        assertThat(world.count(ReplicaMessage.Stream.class)).isZero();
+        assertThat(world.count(TransferMessage.Stream.class)).isZero();
         assertThat(c.values(bucket, "owed0", 1)).containsExactly("v");
     }
 

@@ -16,6 +16,7 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Space;
@@ -55,7 +56,7 @@ class RareSchedulesTest extends MovingSlotFixture {
             BucketOptions.builder().quorums(Quorums.STRICT).build();
     private static final Predicate<SentMessage> NOTHING = message -> false;
     private static final Predicate<SentMessage> RECORDS = message -> message.is(ReplicaMessage.Replicate.class);
-    private static final Predicate<SentMessage> REPAIR = message -> message.is(ReplicaMessage.Pull.class);
+    private static final Predicate<SentMessage> REPAIR = message -> message.is(TransferMessage.Pull.class);
 
     /** Null if no bug is planted. */
     private PlantedBug planted;
@@ -200,7 +201,7 @@ class RareSchedulesTest extends MovingSlotFixture {
         Predicate<SentMessage> deleteToHolders = RECORDS.and(to(second, outgoing));
         world.loses = ScriptedEpochs.PROGRESS
                 .or(REPAIR)
-                .or(message -> message.is(ReplicaMessage.Stream.class))
+                .or(message -> message.is(TransferMessage.Stream.class))
                 .or(deleteToHolders);
         epochs.deliverStateToAll(moving);
         RecordingCallback<WriteResult> delete = new RecordingCallback<>();
@@ -371,7 +372,7 @@ class RareSchedulesTest extends MovingSlotFixture {
         world.isolate(second);
         world.loses = NOTHING;
         world.holds = sent -> sent.from() == receiver
-                && sent.envelope().message() instanceof ReplicaMessage.Stream next
+                && sent.envelope().message() instanceof TransferMessage.Stream next
                 && next.after() != null;
         world.until(() -> !world.held.isEmpty());
         world.holds = NOTHING;

@@ -9,6 +9,7 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.state.RebalanceProgress;
 import io.whorl.core.testing.RecordingCallback;
@@ -69,7 +70,7 @@ class TwoNodeClusterTest {
         assertThat(survivor.put(bucket, "before", "v").failure).isNull();
         WorldNode third = world.node(3).contacts(survivor, failing);
         world.loses = sent -> sent.to() == third
-                && (sent.is(ReplicaMessage.StreamResponse.class) || sent.is(ReplicaMessage.PullResponse.class));
+                && (sent.is(TransferMessage.StreamResponse.class) || sent.is(TransferMessage.PullResponse.class));
         third.start();
         world.until(() -> third.ready);
         failing.kill();

@@ -12,6 +12,7 @@ import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Move;
@@ -110,7 +111,7 @@ class ZoneWithoutReplicaTest {
     private static boolean carriesWrites(SentMessage sent) {
         return sent.is(ReplicaMessage.Replicate.class)
                 || sent.is(RepairMessage.class)
-                || sent.is(ReplicaMessage.PullResponse.class);
+                || sent.is(TransferMessage.PullResponse.class);
     }
 
     @Test
@@ -191,7 +192,7 @@ class ZoneWithoutReplicaTest {
     void a_delete_that_its_origin_has_completed_removes_nothing_from_a_later_owner() {
         start(CROSSING);
         world.loses = ScriptedEpochs.PROGRESS.or(sent -> carriesWrites(sent)
-                || sent.is(ReplicaMessage.StreamResponse.class)
+                || sent.is(TransferMessage.StreamResponse.class)
                 || sent.is(ReplicaMessage.Acknowledge.class) && sent.from() != incoming);
         assertThat(await(write(origin, Mutation.delete())).failure).isNull();
         ReplicaMessage.Replicate delete = ((CrossZoneReplicate) epochs.sentTo(second, CrossZoneReplicate.class)
@@ -223,8 +224,8 @@ class ZoneWithoutReplicaTest {
                                 false)));
         world.run(0);
         world.loses = ScriptedEpochs.PROGRESS.or(sent -> sent.is(RepairMessage.class)
-                || sent.is(ReplicaMessage.PullResponse.class)
-                || sent.is(ReplicaMessage.StreamResponse.class));
+                || sent.is(TransferMessage.PullResponse.class)
+                || sent.is(TransferMessage.StreamResponse.class));
         world.delays = sent -> sent.from() == incoming ? 0 : CROSSING;
         epochs.deliverStateToAll(moving);
         world.run(1_000);

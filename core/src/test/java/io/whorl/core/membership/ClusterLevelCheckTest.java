@@ -11,7 +11,7 @@ import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.ScanMessage;
 import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
@@ -115,7 +115,7 @@ class ClusterLevelCheckTest {
                 nodes.get(0).bucket("sessions", BucketOptions.builder().build());
         world.run(1_000);
         world.holds = message -> message.is(AgreementMessage.class);
-        world.loses = message -> message.is(ReplicaMessage.ScanKeys.class);
+        world.loses = message -> message.is(ScanMessage.ScanKeys.class);
         RecordingCallback<ScanResult> callback = new RecordingCallback<>();
 
         nodes.get(0)

@@ -6,7 +6,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.TestPreferenceList;
 import io.whorl.core.message.MoveMessage;
-import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.NodeId;
@@ -263,7 +263,7 @@ class LastCopyCheckTest {
     void a_damaged_node_is_replaced_once_the_others_have_caught_up_with_each_other() {
         start(3, BucketOptions.defaults());
         putWithoutFirstNode();
-        world.loses = message -> message.is(ReplicaMessage.PullResponse.class);
+        world.loses = message -> message.is(TransferMessage.PullResponse.class);
         nodes.get(0).start();
         startAsDamaged(nodes.get(2));
         world.run(30_000);
@@ -329,7 +329,7 @@ class LastCopyCheckTest {
                 .filter(node -> node != nodes.get(0))
                 .findFirst()
                 .orElseThrow();
-        world.loses = message -> message.is(ReplicaMessage.PullResponse.class) && message.to() == quarantined;
+        world.loses = message -> message.is(TransferMessage.PullResponse.class) && message.to() == quarantined;
         quarantined.storage.entries(Space.RECORDS).forEach((key, value) -> {
             if (Arrays.equals(ReplicaKeys.keyOfRecord(key.bytes()), WorldNode.bytes("k1"))) {
                 value[value.length / 2] ^= 4;

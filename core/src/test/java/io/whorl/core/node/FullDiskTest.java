@@ -7,7 +7,7 @@ import io.whorl.api.NodeEvent;
 import io.whorl.api.Outcome;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.state.RebalanceProgress;
 import io.whorl.core.testing.RecordingCallback;
@@ -140,7 +140,7 @@ class FullDiskTest {
 
     private int countPulls(WorldNode node) {
         return (int) world.sent.stream()
-                .filter(message -> message.from() == node && message.is(ReplicaMessage.Pull.class))
+                .filter(message -> message.from() == node && message.is(TransferMessage.Pull.class))
                 .count();
     }
 }

@@ -11,6 +11,7 @@ import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
@@ -62,7 +63,7 @@ class NodeShutdownTest {
         world.run(100);
         world.loses = message -> message.is(ReplicaMessage.class) && message.to() == nodes.get(0);
         assertThat(nodes.get(1).put(bucket, "k", "v").failure).isNull();
-        world.loses = message -> message.is(ReplicaMessage.Pull.class);
+        world.loses = message -> message.is(TransferMessage.Pull.class);
         nodes.get(0).storage.failingApplies = 1;
         assertThat(nodes.get(0).values(bucket, "k", 3)).containsExactly("v");
         world.run(10);

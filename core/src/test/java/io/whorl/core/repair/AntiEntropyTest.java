@@ -7,6 +7,7 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.shard.ReplicaSnapshot;
 import io.whorl.core.spi.Space;
@@ -23,8 +24,8 @@ import org.junit.jupiter.api.Test;
 /** Tests anti-entropy between real nodes: it transfers the missed writes and nothing else, and then stops sending. */
 class AntiEntropyTest {
     static final Predicate<SentMessage> REPAIR = message -> message.is(RepairMessage.class)
-            || message.is(ReplicaMessage.Pull.class)
-            || message.is(ReplicaMessage.Stream.class);
+            || message.is(TransferMessage.Pull.class)
+            || message.is(TransferMessage.Stream.class);
     private TestWorld world = new TestWorld(4);
 
     @Test
@@ -42,15 +43,16 @@ class AntiEntropyTest {
         world.heal();
         settle();
         assertConverged(nodes);
-        List<ReplicaMessage.PullResponse> responses = since(before).stream()
-                .filter(message -> message.to() == nodes.get(2) && message.is(ReplicaMessage.PullResponse.class))
-                .map(message -> (ReplicaMessage.PullResponse) message.envelope().message())
+        List<TransferMessage.PullResponse> responses = since(before).stream()
+                .filter(message -> message.to() == nodes.get(2) && message.is(TransferMessage.PullResponse.class))
+                .map(message ->
+                        (TransferMessage.PullResponse) message.envelope().message())
                 .toList();
         long entries = responses.stream().mapToLong(a -> a.entries().size()).sum();
         assertThat(entries)
                 .as("each missed key at most once from each of two peers")
                 .isBetween(11L, 22L);
-        assertThat(since(before)).noneMatch(message -> message.is(ReplicaMessage.Stream.class));
+        assertThat(since(before)).noneMatch(message -> message.is(TransferMessage.Stream.class));
         assertThat(since(before).stream().filter(REPAIR))
                 .as("one or two requests per replica and pair")
                 .hasSizeLessThanOrEqualTo(8 * 6 * 3);
@@ -132,7 +134,7 @@ class AntiEntropyTest {
         world.heal();
         nodes.get(2).start();
         settle();
-        assertThat(since(before)).anyMatch(message -> message.is(ReplicaMessage.Stream.class));
+        assertThat(since(before)).anyMatch(message -> message.is(TransferMessage.Stream.class));
         assertConverged(nodes);
     }
 
@@ -147,7 +149,7 @@ class AntiEntropyTest {
 
     private void restartWhileStreaming(int seed) {
         List<WorldNode> nodes = beyondTheLog();
-        world.loses = message -> message.is(ReplicaMessage.StreamResponse.class)
+        world.loses = message -> message.is(TransferMessage.StreamResponse.class)
                 && world.random().nextInt(4) == 0;
         nodes.get(2).start();
         world.run(20 + seed * 7);

@@ -6,7 +6,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.Mutation;
-import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
@@ -52,7 +52,7 @@ class MissedDeletesTest {
         start(BucketOptions.defaults());
         writer.put(bucket, "deleted", "v");
         world.run(5_000);
-        world.loses = message -> message.to() != full && message.is(ReplicaMessage.PullResponse.class);
+        world.loses = message -> message.to() != full && message.is(TransferMessage.PullResponse.class);
         world.isolate(full);
         full.write(bucket, "own", Mutation.put(new byte[1], 0), 1);
         writer.put(bucket, "missed", "v");

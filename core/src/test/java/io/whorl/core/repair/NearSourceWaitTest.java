@@ -2,7 +2,7 @@ package io.whorl.core.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.repair.RepairTestCluster.RepairTestNode;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,7 +33,7 @@ class NearSourceWaitTest {
         cluster.run(20);
         assertThat(behind.replica(0).seen()).isEqualTo(far.replica(0).seen());
         return cluster.sent.stream()
-                .filter(message -> message.is(ReplicaMessage.StreamResponse.class))
+                .filter(message -> message.is(TransferMessage.StreamResponse.class))
                 .map(RepairTestCluster.SentRepairMessage::from)
                 .toList();
     }
@@ -45,7 +45,7 @@ class NearSourceWaitTest {
 
     @Test
     void another_zone_takes_over_if_the_near_source_never_delivers() {
-        cluster.loses = message -> message.to() == near && message.is(ReplicaMessage.Pull.class);
+        cluster.loses = message -> message.to() == near && message.is(TransferMessage.Pull.class);
         assertThat(catchUp()).containsOnly(far);
     }
 }

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.NodeEvent;
 import io.whorl.core.bugs.PlantedBug;
-import io.whorl.core.message.ReplicaMessage;
-import io.whorl.core.message.ReplicaMessage.StreamResponse;
+import io.whorl.core.message.TransferMessage;
+import io.whorl.core.message.TransferMessage.StreamResponse;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.repair.RepairTestCluster.RepairTestNode;
@@ -175,7 +175,7 @@ class PartialStreamsTest {
         reconnect();
         cluster.run(10);
 
-        assertThat(cluster.count(ReplicaMessage.Stream.class)).isZero();
+        assertThat(cluster.count(TransferMessage.Stream.class)).isZero();
         assertThat(receiver.replica(0).logged().size()).isEqualTo(MISSED);
         assertConverged();
     }
@@ -187,7 +187,7 @@ class PartialStreamsTest {
         receiver.connect(source);
         cluster.run(10);
 
-        assertThat(cluster.count(ReplicaMessage.Stream.class)).isZero();
+        assertThat(cluster.count(TransferMessage.Stream.class)).isZero();
         assertConverged();
     }
 

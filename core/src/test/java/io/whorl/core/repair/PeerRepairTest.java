@@ -2,7 +2,7 @@ package io.whorl.core.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.repair.RepairTestCluster.RepairTestNode;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -33,23 +33,23 @@ class PeerRepairTest {
         behind.connect(second);
         cluster.run(5);
         assertRepaired();
-        assertThat(cluster.count(ReplicaMessage.Pull.class)).isOne();
+        assertThat(cluster.count(TransferMessage.Pull.class)).isOne();
     }
 
     @Test
     void a_pull_is_not_repeated_while_all_messages_wait_on_the_link() {
         cluster.delays = () ->
-                new long[] {cluster.count(ReplicaMessage.Pull.class) == 0 ? 0 : 10 * RepairTestCluster.INTERVAL, -1};
+                new long[] {cluster.count(TransferMessage.Pull.class) == 0 ? 0 : 10 * RepairTestCluster.INTERVAL, -1};
         behind.connect(first);
         cluster.run(30);
         assertRepaired();
-        assertThat(cluster.count(ReplicaMessage.Pull.class)).isOne();
+        assertThat(cluster.count(TransferMessage.Pull.class)).isOne();
     }
 
     @Test
     void a_lost_pull_is_repeated_once_the_peer_has_answered_a_probe() {
         cluster.loses =
-                message -> message.is(ReplicaMessage.Pull.class) && cluster.count(ReplicaMessage.Pull.class) == 1;
+                message -> message.is(TransferMessage.Pull.class) && cluster.count(TransferMessage.Pull.class) == 1;
         behind.connect(first);
         cluster.run(8);
         assertRepaired();
@@ -59,7 +59,7 @@ class PeerRepairTest {
     void lost_pulls_do_not_count_toward_a_low_rate_limit() {
         cluster.bytesPerSecond = 4_000;
         cluster.loses =
-                message -> message.is(ReplicaMessage.Pull.class) && cluster.count(ReplicaMessage.Pull.class) <= 3;
+                message -> message.is(TransferMessage.Pull.class) && cluster.count(TransferMessage.Pull.class) <= 3;
         behind.connect(first);
         cluster.run(60);
 
@@ -68,7 +68,7 @@ class PeerRepairTest {
 
     @Test
     void a_peer_whose_records_never_arrive_does_not_keep_the_replica_from_another() {
-        cluster.loses = message -> message.from() == first && message.is(ReplicaMessage.PullResponse.class);
+        cluster.loses = message -> message.from() == first && message.is(TransferMessage.PullResponse.class);
         behind.connect(first);
         cluster.run(2);
         behind.connect(second);

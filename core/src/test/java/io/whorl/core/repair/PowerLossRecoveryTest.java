@@ -13,7 +13,7 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.ring.BucketDefinition;
@@ -198,7 +198,7 @@ class PowerLossRecoveryTest {
 
     private static boolean isRepair(TestWorld.SentMessage message) {
         return message.is(io.whorl.core.message.RepairMessage.class)
-                || message.is(ReplicaMessage.Pull.class)
-                || message.is(ReplicaMessage.PullResponse.class);
+                || message.is(TransferMessage.Pull.class)
+                || message.is(TransferMessage.PullResponse.class);
     }
 }

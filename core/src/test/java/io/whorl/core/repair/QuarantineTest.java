@@ -15,6 +15,7 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.shard.ReplicaSnapshot;
@@ -60,7 +61,7 @@ class QuarantineTest {
     void a_quarantined_replica_serves_nothing_while_its_peers_do() {
         start(BucketOptions.defaults());
         WorldNode damaged = nodes.get(2);
-        world.loses = message -> message.is(ReplicaMessage.PullResponse.class) && message.to() == damaged;
+        world.loses = message -> message.is(TransferMessage.PullResponse.class) && message.to() == damaged;
         corrupt(damaged, Space.RECORDS, 1000);
         readAll(damaged);
         assertThat(damaged.replicas()).allMatch(ReplicaSnapshot::quarantined);
@@ -79,14 +80,14 @@ class QuarantineTest {
     void a_quarantined_replica_asks_again_after_its_peers_have_rejected_it() {
         start(BucketOptions.defaults());
         WorldNode damaged = nodes.get(2);
-        world.holds = message -> message.from() == damaged && message.is(ReplicaMessage.Pull.class);
+        world.holds = message -> message.from() == damaged && message.is(TransferMessage.Pull.class);
         corrupt(damaged, Space.RECORDS, 1);
         readAll(damaged);
         world.until(() -> world.held.size() >= 2);
         world.holds = message -> false;
 
         for (TestWorld.SentMessage sent : world.held) {
-            ReplicaMessage.Pull pull = (ReplicaMessage.Pull) sent.envelope().message();
+            TransferMessage.Pull pull = (TransferMessage.Pull) sent.envelope().message();
             Message rejection =
                     new ReplicaMessage.RequestRejected(pull.request(), pull.replica(), RejectionReason.IN_DOUBT, "");
             damaged.receive(
@@ -103,7 +104,7 @@ class QuarantineTest {
         start(BucketOptions.defaults());
         ReplicaSurvey survey = nodes.get(0).node.dataReports().survey();
         world.until(survey::arePeersIntact);
-        world.loses = message -> message.is(ReplicaMessage.PullResponse.class);
+        world.loses = message -> message.is(TransferMessage.PullResponse.class);
         corrupt(nodes.get(2), Space.RECORDS, 1000);
         readAll(nodes.get(2));
         world.run(10_000);

@@ -11,6 +11,7 @@ import io.whorl.core.message.Message;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.ClusterClock;
@@ -245,9 +246,9 @@ final class RepairTestCluster {
                 repair.onResponse(from.id, m);
             } else if (message instanceof RepairMessage.Push m) {
                 repair.serve(new Delivery(from.id, fromRun, state.epoch(), 0, m, 0), replicas.get(m.replica()), m);
-            } else if (message instanceof ReplicaMessage.Pull m) {
+            } else if (message instanceof TransferMessage.Pull m) {
                 repair.serve(new Delivery(from.id, fromRun, state.epoch(), 0, m, 0), replicas.get(m.replica()), m);
-            } else if (message instanceof ReplicaMessage.Stream m) {
+            } else if (message instanceof TransferMessage.Stream m) {
                 repair.serve(new Delivery(from.id, fromRun, state.epoch(), 0, m, 0), replicas.get(m.replica()), m);
             } else {
                 repair.onResponse(from.id, (ReplicaMessage) message);

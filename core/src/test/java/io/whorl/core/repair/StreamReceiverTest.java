@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.NodeEvent;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.message.Message;
-import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.repair.RepairTestCluster.RepairTestNode;
 import io.whorl.core.replica.Replica;
@@ -48,7 +48,7 @@ class StreamReceiverTest {
 
     private long pagesSince(int before) {
         return cluster.sent.subList(before, cluster.sent.size()).stream()
-                .filter(item -> item.is(ReplicaMessage.StreamResponse.class))
+                .filter(item -> item.is(TransferMessage.StreamResponse.class))
                 .count();
     }
 
@@ -97,9 +97,9 @@ class StreamReceiverTest {
         source.connect(receiver);
         int before = cluster.sent.size();
         cluster.run(5);
-        ReplicaMessage.Stream request = cluster.sent.subList(before, cluster.sent.size()).stream()
-                .filter(item -> item.is(ReplicaMessage.Stream.class))
-                .map(item -> (ReplicaMessage.Stream) item.message())
+        TransferMessage.Stream request = cluster.sent.subList(before, cluster.sent.size()).stream()
+                .filter(item -> item.is(TransferMessage.Stream.class))
+                .map(item -> (TransferMessage.Stream) item.message())
                 .findFirst()
                 .orElseThrow();
         return request.after();
@@ -312,7 +312,7 @@ class StreamReceiverTest {
         cluster.batchBytes = 125;
         fallBehind();
         runUntilPages(10);
-        cluster.loses = item -> item.is(ReplicaMessage.StreamResponse.class);
+        cluster.loses = item -> item.is(TransferMessage.StreamResponse.class);
         cluster.run(40);
 
         assertThat(receiver.count(Counter.STREAMS_RESTARTED)).isOne();
@@ -350,9 +350,9 @@ class StreamReceiverTest {
         cluster.delays = () -> {
             Message message = cluster.sent.get(cluster.sent.size() - 1).message();
             long bytes = 0;
-            if (message instanceof ReplicaMessage.PullResponse response) {
+            if (message instanceof TransferMessage.PullResponse response) {
                 bytes = RecordSizes.of(response.entries());
-            } else if (message instanceof ReplicaMessage.StreamResponse response) {
+            } else if (message instanceof TransferMessage.StreamResponse response) {
                 bytes = RecordSizes.of(response.entries());
             }
             return new long[] {bytes * RepairTestCluster.INTERVAL / 160_000, -1};

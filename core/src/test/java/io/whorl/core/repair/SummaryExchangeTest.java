@@ -6,6 +6,7 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.repair.RepairTestCluster.RepairTestNode;
 import io.whorl.core.repair.RepairTestCluster.SentRepairMessage;
@@ -40,7 +41,7 @@ class SummaryExchangeTest {
         a.put(3, "k", "v");
         cluster.run(6);
         assertConverged("a write");
-        assertThat(cluster.count(ReplicaMessage.Pull.class)).isOne();
+        assertThat(cluster.count(TransferMessage.Pull.class)).isOne();
         assertThat(a.replica(3).logged().isEmpty()).isTrue();
         int before = cluster.sent.size();
         cluster.run(50);
@@ -63,7 +64,7 @@ class SummaryExchangeTest {
         cluster.run(10);
 
         assertThat(deltaCount(since(before))).isZero();
-        assertThat(since(before)).noneMatch(item -> item.is(ReplicaMessage.Pull.class));
+        assertThat(since(before)).noneMatch(item -> item.is(TransferMessage.Pull.class));
         assertThat(since(before)).as("one request and one response each way").hasSize(4);
         for (ReplicaId replica : b.replicas.keySet()) {
             assertThat(b.repair.isCaughtUp(replica, a.id)).isTrue();
@@ -95,7 +96,7 @@ class SummaryExchangeTest {
             cluster.run(0.3);
         }
         cluster.run(5);
-        assertThat(cluster.count(ReplicaMessage.Pull.class)).isZero();
+        assertThat(cluster.count(TransferMessage.Pull.class)).isZero();
         assertThat(cluster.count(RepairMessage.Summary.class))
                 .as("one per round and node, plus the initial ones")
                 .isLessThanOrEqualTo(2 * (15 + 5 + 2));
@@ -254,7 +255,7 @@ class SummaryExchangeTest {
         b.put(7, "mine", "v");
         ReplicaId id = new ReplicaId(cluster.bucket.number(), 7);
         a.put(7, "k", "v");
-        cluster.loses = item -> item.message() instanceof ReplicaMessage.Pull;
+        cluster.loses = item -> item.message() instanceof TransferMessage.Pull;
         b.repair.resetReplica(id);
         cluster.run(3);
         cluster.loses = item -> false;
@@ -265,8 +266,8 @@ class SummaryExchangeTest {
 
     private ReplicaMessage.RequestRejected rejection(ReplicaId id) {
         long requestId = cluster.sent.stream()
-                .filter(item -> item.from() == b && item.is(ReplicaMessage.Pull.class))
-                .mapToLong(item -> ((ReplicaMessage.Pull) item.message()).request())
+                .filter(item -> item.from() == b && item.is(TransferMessage.Pull.class))
+                .mapToLong(item -> ((TransferMessage.Pull) item.message()).request())
                 .max()
                 .orElseThrow();
         return new ReplicaMessage.RequestRejected(requestId, id, RejectionReason.IN_DOUBT, "not yet");
@@ -276,7 +277,7 @@ class SummaryExchangeTest {
     void status_reports_the_divergence_of_two_replicas() {
         start();
         cluster.run(3);
-        cluster.loses = item -> item.message() instanceof ReplicaMessage.PullResponse;
+        cluster.loses = item -> item.message() instanceof TransferMessage.PullResponse;
         a.put(7, "k", "v");
         a.put(7, "l", "v");
         cluster.run(3);

@@ -7,6 +7,7 @@ import io.whorl.api.Conflicts;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
@@ -266,7 +267,7 @@ class SweepSchedulerTest {
                 3);
         world.run(50_000);
         world.loses = message -> message.to() == late
-                && (message.is(ReplicaMessage.Replicate.class) || message.is(ReplicaMessage.PullResponse.class));
+                && (message.is(ReplicaMessage.Replicate.class) || message.is(TransferMessage.PullResponse.class));
         writer.delete(bucket, "other");
         world.run(145_000);
         assertThat(late.storage.entries(Space.RECORDS)).hasSize(1);
@@ -289,11 +290,11 @@ class SweepSchedulerTest {
 
         // Each turn begins just before a regular sweep. Pulls succeed only midway between two of them.
         for (int minute = 0; minute < 5; minute++) {
-            world.loses = message -> message.is(ReplicaMessage.Pull.class);
+            world.loses = message -> message.is(TransferMessage.Pull.class);
             world.run(15_000);
             world.loses = message -> false;
             world.run(20_000);
-            world.loses = message -> message.is(ReplicaMessage.Pull.class);
+            world.loses = message -> message.is(TransferMessage.Pull.class);
             world.run(25_000);
         }
 
@@ -315,7 +316,7 @@ class SweepSchedulerTest {
         writer.write(bucket, "expired", Mutation.put(WorldNode.bytes("v"), longAgo), 0);
         world.run(55_000);
         world.loses = message -> message.to() == late
-                && (message.is(ReplicaMessage.Replicate.class) || message.is(ReplicaMessage.PullResponse.class));
+                && (message.is(ReplicaMessage.Replicate.class) || message.is(TransferMessage.PullResponse.class));
         writer.delete(bucket, "other");
         world.run(6_000);
         assertThat(writer.storage.entries(Space.RECORDS)).isEmpty();

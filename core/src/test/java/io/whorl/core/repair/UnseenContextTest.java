@@ -11,6 +11,7 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.shard.ReplicaSnapshot;
 import io.whorl.core.shard.ReplicaSnapshot.SnapshotRecord;
@@ -140,7 +141,7 @@ class UnseenContextTest {
     }
 
     private static boolean isRepair(SentMessage message) {
-        return message.is(ReplicaMessage.Pull.class) || message.is(ReplicaMessage.PullResponse.class);
+        return message.is(TransferMessage.Pull.class) || message.is(TransferMessage.PullResponse.class);
     }
 
     private static long siblings(ReplicaSnapshot replica) {

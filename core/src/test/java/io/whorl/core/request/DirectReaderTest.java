@@ -11,6 +11,7 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.ring.BucketDefinition;
@@ -207,7 +208,7 @@ class DirectReaderTest {
     @Test
     void a_quarantined_replica_serves_no_read_even_if_the_record_is_readable() {
         start(3, R1);
-        world.loses = message -> message.is(ReplicaMessage.PullResponse.class) && message.to() == node;
+        world.loses = message -> message.is(TransferMessage.PullResponse.class) && message.to() == node;
         Map<ByteKey, byte[]> intact = Map.copyOf(node.storage.entries(Space.RECORDS));
         damage();
         readThroughLane(CoordinatorOptions.of(0, SECOND));
@@ -227,7 +228,7 @@ class DirectReaderTest {
     void a_replica_that_may_have_lost_acknowledged_writes_serves_no_strict_read() {
         start(3, BucketOptions.builder().readQuorum(1).quorums(Quorums.STRICT).build());
         node.crash();
-        world.loses = message -> message.is(ReplicaMessage.Pull.class) || message.is(ReplicaMessage.Stream.class);
+        world.loses = message -> message.is(TransferMessage.Pull.class) || message.is(TransferMessage.Stream.class);
         node.start();
         world.until(() -> node.ready);
         assertThat(values(readThroughLane(CoordinatorOptions.of(0, SECOND)))).containsExactly("v");

@@ -12,6 +12,7 @@ import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.NodeId;
@@ -340,8 +341,8 @@ class SlotMoverTest {
         world.run(3_000);
         world.loses = message -> message.is(ReplicaMessage.Replicate.class)
                 || message.is(HintMessage.class)
-                || message.is(ReplicaMessage.PullResponse.class)
-                || message.is(ReplicaMessage.StreamResponse.class);
+                || message.is(TransferMessage.PullResponse.class)
+                || message.is(TransferMessage.StreamResponse.class);
         for (int i = 0; i < KEYS; i++) {
             owner.put(alone, "k" + i, "v" + i);
         }
@@ -372,7 +373,7 @@ class SlotMoverTest {
         boolean[] responded = new boolean[1];
         world.loses = message -> {
             responded[0] |= message.is(MoveMessage.SeenSetsResponse.class);
-            return message.is(ReplicaMessage.PullResponse.class) || message.is(ReplicaMessage.StreamResponse.class);
+            return message.is(TransferMessage.PullResponse.class) || message.is(TransferMessage.StreamResponse.class);
         };
         join(1);
         world.until(() -> responded[0]);

@@ -11,6 +11,7 @@ import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.codec.ChangeCodec;
@@ -274,7 +275,7 @@ class MessageCodecTest {
                 .isInstanceOf(MalformedBytesException.class)
                 .hasMessageContaining("fields");
         ReplicaMessage.KeyedRecord entry = new MessageGenerator(3).entry();
-        ReplicaMessage tooMany = new ReplicaMessage.StreamResponse(
+        ReplicaMessage tooMany = new TransferMessage.StreamResponse(
                 1,
                 new ReplicaId(1, 1),
                 entry.dots(),

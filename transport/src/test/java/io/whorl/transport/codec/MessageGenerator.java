@@ -48,6 +48,8 @@ import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.RetirementMessage;
+import io.whorl.core.message.ScanMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.message.consensus.Acceptance;
 import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.consensus.RegisterAttributes;
@@ -76,14 +78,14 @@ public final class MessageGenerator extends ValueGenerator {
             this::crossZoneReplicate,
             () -> new CrossZoneMessage.DirectAcknowledge(forwardDone(replica()), number()),
             () -> new ReplicaMessage.ForwardFailed(number(), replica(), failure()),
-            () -> new ReplicaMessage.Pull(number(), replica(), number(), dots(), dots(), upTo(1 << 24), flag()),
-            () -> new ReplicaMessage.PullResponse(
+            () -> new TransferMessage.Pull(number(), replica(), number(), dots(), dots(), upTo(1 << 24), flag()),
+            () -> new TransferMessage.PullResponse(
                     number(), replica(), dots(), dots(), entries(), flag(), flag(), flag()),
-            () -> new ReplicaMessage.Stream(
+            () -> new TransferMessage.Stream(
                     number(), replica(), number(), flag() ? null : bytes(), upTo(1 << 24), flag() ? null : dots()),
-            () -> new ReplicaMessage.StreamResponse(
+            () -> new TransferMessage.StreamResponse(
                     number(), replica(), dots(), entries(), flag() ? null : bytes(), dots(), flag()),
-            () -> new ReplicaMessage.ScanKeys(
+            () -> new ScanMessage.ScanKeys(
                     number(),
                     replica(),
                     number(),
@@ -95,7 +97,7 @@ public final class MessageGenerator extends ValueGenerator {
                     keys(upTo(3)),
                     flag(),
                     flag(),
-                    flag() ? null : new ReplicaMessage.CountQuery(flag(), number()),
+                    flag() ? null : new ScanMessage.CountQuery(flag(), number()),
                     flag(),
                     flag(),
                     upTo(1 << 20)),
@@ -104,13 +106,13 @@ public final class MessageGenerator extends ValueGenerator {
             () -> new ReplicaMessage.AcknowledgeAll(number(), replica(), entries(), dots()),
             () -> new ReplicaMessage.ForwardAll(
                     number(), replica(), number(), writes(), upTo(16), positive(), number(), upTo(3)),
-            () -> new ReplicaMessage.ScanResponse(
+            () -> new ScanMessage.ScanResponse(
                     number(),
                     replica(),
                     entries(),
                     dots(),
                     flag() ? null : bytes(),
-                    flag() ? null : new ReplicaMessage.CountReport(dots(), upTo(3) - 1)),
+                    flag() ? null : new ScanMessage.CountReport(dots(), upTo(3) - 1)),
             () -> new IndexMessage.ScanIndex(
                     number(),
                     1 + upTo(9),
@@ -119,7 +121,7 @@ public final class MessageGenerator extends ValueGenerator {
                     List.of(upTo(3), 4 + upTo(3)),
                     new CandidateRange(bytes(), flag() ? null : bytes(), flag(), upTo(100)),
                     positive(),
-                    flag() ? null : new ReplicaMessage.CountQuery(flag(), number()),
+                    flag() ? null : new ScanMessage.CountQuery(flag(), number()),
                     flag(),
                     flag()),
             () -> new IndexMessage.ScanIndexResponse(
@@ -128,7 +130,7 @@ public final class MessageGenerator extends ValueGenerator {
                     List.of(
                             CandidatePage.empty(upTo(3)),
                             new CandidatePage(4 + upTo(3), keys(2), flag()),
-                            CandidatePage.ofCount(8, new ReplicaMessage.CountReport(dots(), upTo(3) - 1))),
+                            CandidatePage.ofCount(8, new ScanMessage.CountReport(dots(), upTo(3) - 1))),
                     List.of(new IndexMessage.RejectedPartition(upTo(7), oneOf(RejectionReason.values())))),
             () -> new FollowMessage.Follow(
                     number(),

@@ -6,7 +6,7 @@ import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.RejectionReason;
-import io.whorl.core.message.ReplicaMessage.CountReport;
+import io.whorl.core.message.ScanMessage.CountReport;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.DotSet;

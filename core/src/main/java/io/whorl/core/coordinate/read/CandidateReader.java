@@ -8,7 +8,7 @@ import io.whorl.core.message.IndexMessage.RejectedPartition;
 import io.whorl.core.message.IndexMessage.ScanIndex;
 import io.whorl.core.message.IndexMessage.ScanIndexResponse;
 import io.whorl.core.message.RejectionReason;
-import io.whorl.core.message.ReplicaMessage.CountReport;
+import io.whorl.core.message.ScanMessage.CountReport;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;

@@ -20,6 +20,7 @@ import io.whorl.core.message.IndexMessage.ScanIndex;
 import io.whorl.core.message.IndexMessage.ScanIndexResponse;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.ScanMessage;
 import io.whorl.core.ring.IndexDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
@@ -241,7 +242,7 @@ public final class CandidateScan implements InFlightRequest {
                 partitions,
                 range,
                 params.remainingNanos(shard),
-                counts ? new ReplicaMessage.CountQuery(countsKeys, shard.clock().lower()) : null,
+                counts ? new ScanMessage.CountQuery(countsKeys, shard.clock().lower()) : null,
                 despiteStop,
                 params.isLocal());
     }

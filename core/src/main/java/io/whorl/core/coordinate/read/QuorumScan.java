@@ -18,6 +18,7 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.ScanMessage;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.RetirementState;
@@ -84,7 +85,7 @@ public final class QuorumScan implements InFlightRequest {
     private final ScanAttempt attempt;
     private final RequestCompletion<ScanResult> completion;
     private final RetirementState retirementsAtStart;
-    private final Map<NodeId, ReplicaMessage.ScanResponse> responses = new LinkedHashMap<>();
+    private final Map<NodeId, ScanMessage.ScanResponse> responses = new LinkedHashMap<>();
     private final Set<NodeId> asked = new LinkedHashSet<>();
     private final Deque<NodeId> candidates = new ArrayDeque<>();
     private long slotsEpoch;
@@ -129,7 +130,7 @@ public final class QuorumScan implements InFlightRequest {
      * @param keys the keys to read, in ascending order; empty for all keys in the range
      * @param descending whether to scan from the highest key to the lowest; {@code keys} must then be empty
      * @param count whether only the number of keys with a value is needed. An older node ignores this, and lists the keys
-     * @param maxValueBytes see {@link ReplicaMessage.ScanKeys}
+     * @param maxValueBytes see {@link ScanMessage.ScanKeys}
      */
     public record ScanRange(
             byte[] from,
@@ -233,7 +234,7 @@ public final class QuorumScan implements InFlightRequest {
     }
 
     /** Executes a scan on a replica, and returns the response. */
-    public static ReplicaMessage.ScanResponse execute(Replica replica, ReplicaMessage.ScanKeys scan) {
+    public static ScanMessage.ScanResponse execute(Replica replica, ScanMessage.ScanKeys scan) {
         if (scan.count() != null) {
             return KeyCounts.respond(replica, scan, () -> readPage(replica, scan));
         }
@@ -244,11 +245,11 @@ public final class QuorumScan implements InFlightRequest {
             Record record = scan.values() ? entry.record() : entry.record().withheld();
             entries.add(new ReplicaMessage.KeyedRecord(entry.key(), record, DotSet.empty()));
         }
-        return new ReplicaMessage.ScanResponse(
+        return new ScanMessage.ScanResponse(
                 scan.request(), replica.id(), entries, replica.seen().bases(), page.upTo(), null);
     }
 
-    private static RecordPage readPage(Replica replica, ReplicaMessage.ScanKeys scan) {
+    private static RecordPage readPage(Replica replica, ScanMessage.ScanKeys scan) {
         if (scan.maxValueBytes() > 0 && !scan.keys().isEmpty()) {
             int maxBytes = Math.min(scan.maxValueBytes(), MAX_LISTED_KEYS_BYTES);
             return replica.records(scan.keys(), maxBytes).cutTo(maxBytes);
@@ -259,7 +260,7 @@ public final class QuorumScan implements InFlightRequest {
                 : replica.records(scan.keys(), MAX_LISTED_KEYS_BYTES);
     }
 
-    private static RecordDetail detail(ReplicaMessage.ScanKeys scan) {
+    private static RecordDetail detail(ScanMessage.ScanKeys scan) {
         if (scan.values()) {
             return RecordDetail.VALUES;
         }
@@ -316,7 +317,7 @@ public final class QuorumScan implements InFlightRequest {
         // The last node of the quorum counts, because it reads latest and so has most likely seen what the others have.
         // Any further node counts too, because it may stand in for that one.
         boolean seenSetOnly = attempt == ScanAttempt.COUNT && seenSetRequests < required - 1;
-        ReplicaMessage.ScanKeys scan = new ReplicaMessage.ScanKeys(
+        ScanMessage.ScanKeys scan = new ScanMessage.ScanKeys(
                 number,
                 params.replicaId(),
                 params.bucket().fingerprint(),
@@ -329,8 +330,7 @@ public final class QuorumScan implements InFlightRequest {
                 !range.values(),
                 range.descending(),
                 attempt == ScanAttempt.COUNT
-                        ? new ReplicaMessage.CountQuery(
-                                !seenSetOnly, shard.clock().lower())
+                        ? new ScanMessage.CountQuery(!seenSetOnly, shard.clock().lower())
                         : null,
                 HandoverCheck.isConfirmed(handover),
                 params.isLocal(),
@@ -344,13 +344,13 @@ public final class QuorumScan implements InFlightRequest {
         return true;
     }
 
-    private boolean send(NodeId node, ReplicaMessage.ScanKeys scan) {
+    private boolean send(NodeId node, ScanMessage.ScanKeys scan) {
         SendResult result = shard.send(node, scan);
         overloaded |= result == SendResult.FULL;
         return result == SendResult.SENT;
     }
 
-    private boolean scanLocally(ReplicaMessage.ScanKeys scan) {
+    private boolean scanLocally(ScanMessage.ScanKeys scan) {
         Optional<Replica> localReplica = shard.replica(params.replicaId());
         if (shard.hasStopped(params.replicaId().partition()) && !scan.despiteStop()) {
             lastRejection = "this node's slot is about to move";
@@ -371,7 +371,7 @@ public final class QuorumScan implements InFlightRequest {
                 failure -> lastRejection = failure.message());
     }
 
-    private void addResponse(NodeId from, ReplicaMessage.ScanResponse page) {
+    private void addResponse(NodeId from, ScanMessage.ScanResponse page) {
         responses.put(from, page);
         callback.onValuesHeld(page.bytes());
     }
@@ -388,7 +388,7 @@ public final class QuorumScan implements InFlightRequest {
         if (completion.isDeregistered() || !asked.contains(from)) {
             return;
         }
-        if (response instanceof ReplicaMessage.ScanResponse page) {
+        if (response instanceof ScanMessage.ScanResponse page) {
             addResponse(from, page);
         } else if (response instanceof ReplicaMessage.RequestRejected rejection) {
             lastRejection = "node " + from + " responded with " + rejection.reason() + " (" + rejection.detail() + ")";
@@ -483,8 +483,8 @@ public final class QuorumScan implements InFlightRequest {
     }
 
     private void finishCount() {
-        Optional<ReplicaMessage.ScanResponse> counting =
-                KeyCounts.representative(responses.values(), ReplicaMessage.ScanResponse::count, shard.bugs());
+        Optional<ScanMessage.ScanResponse> counting =
+                KeyCounts.representative(responses.values(), ScanMessage.ScanResponse::count, shard.bugs());
         if (counting.isPresent()) {
             completion.succeed(ScanResult.ofCount(
                     counting.get().count().keys(), counting.get().upTo()));
@@ -539,10 +539,10 @@ public final class QuorumScan implements InFlightRequest {
 
     /** A position in the entries of one response. */
     private final class ResponseCursor {
-        private final ReplicaMessage.ScanResponse response;
+        private final ScanMessage.ScanResponse response;
         private int next;
 
-        ResponseCursor(ReplicaMessage.ScanResponse response) {
+        ResponseCursor(ScanMessage.ScanResponse response) {
             this.response = response;
         }
 
@@ -580,7 +580,7 @@ public final class QuorumScan implements InFlightRequest {
             keyOrder = ASCENDING;
         }
         byte[] end = null;
-        for (ReplicaMessage.ScanResponse response : responses.values()) {
+        for (ScanMessage.ScanResponse response : responses.values()) {
             byte[] other = response.upTo();
             if (other != null && (end == null || keyOrder.compare(other, end) < 0)) {
                 end = other;
@@ -591,7 +591,7 @@ public final class QuorumScan implements InFlightRequest {
 
     private DotSet bases() {
         DotSet known = DotSet.empty();
-        for (ReplicaMessage.ScanResponse response : responses.values()) {
+        for (ScanMessage.ScanResponse response : responses.values()) {
             known = known.join(response.bases());
         }
         return known;

@@ -10,6 +10,7 @@ import io.whorl.core.coordinate.write.WriteForwarderTest;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.shard.ReplicaSnapshot;
 import io.whorl.core.testing.RecordingCallback;
@@ -70,7 +71,7 @@ class QuorumGetTest {
     void values_are_fetched_where_the_dots_differ_and_the_replica_that_lacks_them_is_repaired() {
         world.loses = message -> message.to() == nodes.get(0) && message.is(ReplicaMessage.class);
         nodes.get(1).put(bucket, "k", "v");
-        world.loses = message -> message.is(ReplicaMessage.Pull.class);
+        world.loses = message -> message.is(TransferMessage.Pull.class);
         assertThat(nodes.get(0).values(bucket, "k", 1)).isEmpty();
         assertThat(nodes.get(0).values(bucket, "k", 3)).containsExactly("v");
         assertThat(nodes.get(0).values(bucket, "k", 1)).containsExactly("v");
@@ -84,7 +85,7 @@ class QuorumGetTest {
     void a_stale_replica_on_another_node_receives_the_merged_record() {
         world.loses = message -> message.to() == nodes.get(2) && message.is(ReplicaMessage.class);
         nodes.get(0).put(bucket, "k", "v");
-        world.loses = message -> message.is(ReplicaMessage.Pull.class);
+        world.loses = message -> message.is(TransferMessage.Pull.class);
         assertThat(nodes.get(0).values(bucket, "k", 3)).containsExactly("v");
         world.run(10);
         assertThat(nodes.get(2).values(bucket, "k", 1)).containsExactly("v");
@@ -97,7 +98,7 @@ class QuorumGetTest {
         world.loses = message -> message.to() == nodes.get(2) && message.is(ReplicaMessage.class);
         nodes.get(0).put(bucket, "k", "1");
         nodes.get(0).put(bucket, "k", "2");
-        world.loses = message -> message.is(ReplicaMessage.Pull.class);
+        world.loses = message -> message.is(TransferMessage.Pull.class);
         nodes.get(0).values(bucket, "k", 3);
         world.run(10);
         ReplicaSnapshot repaired = nodes.get(2).replicas().stream()
@@ -117,7 +118,7 @@ class QuorumGetTest {
     void values_are_fetched_from_another_replica_when_the_first_one_goes_down() {
         world.loses = message -> message.to() == nodes.get(0) && message.is(ReplicaMessage.class);
         nodes.get(1).put(bucket, "k", "v");
-        world.loses = message -> message.is(ReplicaMessage.Pull.class);
+        world.loses = message -> message.is(TransferMessage.Pull.class);
         world.holds = message -> message.is(ReplicaMessage.Read.class)
                 && ((ReplicaMessage.Read) message.envelope().message()).values();
         RecordingCallback<ReadResult> read = nodes.get(0).read(bucket, "k", 3);
@@ -133,7 +134,7 @@ class QuorumGetTest {
     void a_read_starts_over_when_the_only_replica_that_reported_a_value_goes_down() {
         world.loses = message -> message.to() == nodes.get(0) && message.is(ReplicaMessage.class);
         nodes.get(1).put(bucket, "k", "v");
-        world.loses = message -> message.is(ReplicaMessage.Pull.class);
+        world.loses = message -> message.is(TransferMessage.Pull.class);
         world.holds = message -> message.is(ReplicaMessage.Read.class)
                 && ((ReplicaMessage.Read) message.envelope().message()).values();
         RecordingCallback<ReadResult> read = nodes.get(0).read(bucket, "k", 2);

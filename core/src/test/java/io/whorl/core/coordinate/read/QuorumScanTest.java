@@ -18,6 +18,7 @@ import io.whorl.core.message.IndexMessage;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.ScanMessage;
 import io.whorl.core.request.KeyRequest.CandidateRequest;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.ScanRequest;
@@ -249,7 +250,7 @@ class QuorumScanTest {
             assertThat(nodes.get(0).put(bucket, "k" + i, "v").failure).isNull();
         }
         world.run(100);
-        world.loses = message -> message.is(ReplicaMessage.ScanKeys.class) && message.to() == nodes.get(1);
+        world.loses = message -> message.is(ScanMessage.ScanKeys.class) && message.to() == nodes.get(1);
         assertThat(count(nodes.get(0), bucket)).isEqualTo(30);
     }
 
@@ -301,7 +302,7 @@ class QuorumScanTest {
     private List<Record> recordsSentFromNowOn() {
         List<Record> records = new ArrayList<>();
         world.loses = sent -> {
-            if (sent.envelope().message() instanceof ReplicaMessage.ScanResponse page) {
+            if (sent.envelope().message() instanceof ScanMessage.ScanResponse page) {
                 page.entries().forEach(entry -> records.add(entry.record()));
             } else if (sent.envelope().message() instanceof ReplicaMessage.ReadResponse response) {
                 records.add(response.record());
@@ -360,7 +361,7 @@ class QuorumScanTest {
         dropWritesTo(stale);
         assertThat(nodes.get(1).put(bucket, "k", "v").failure).isNull();
         stale.lateNanos = TIMEOUT;
-        world.holds = message -> message.is(ReplicaMessage.ScanResponse.class);
+        world.holds = message -> message.is(ScanMessage.ScanResponse.class);
         int partitions = stale.node.state().orElseThrow().ring().partitions();
         int partition = KeyHash.partition(KeyHash.of(WorldNode.bytes("k")), partitions);
         RecordingCallback<ScanResult> answer = new RecordingCallback<>();

@@ -11,6 +11,7 @@ import io.whorl.core.message.Mutation;
 import io.whorl.core.message.OrderMessage.SubtotalClaim;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.spi.StorageEngine.PreviousShutdown;
@@ -132,7 +133,7 @@ class AbandonedSubtotalsTest {
         world.run(3_000);
         node.storage.holdsSyncs = true;
         world.holds = message -> message.is(ReplicaMessage.Replicate.class) || message.is(HintMessage.class);
-        world.loses = message -> message.is(ReplicaMessage.Pull.class) || message.is(RepairMessage.class);
+        world.loses = message -> message.is(TransferMessage.Pull.class) || message.is(RepairMessage.class);
         node.write(visits, "k", Mutation.addition(0, 0), 0);
         world.run(2_000);
         meanwhile.run();
@@ -206,7 +207,7 @@ class AbandonedSubtotalsTest {
         coordinator.storage.holdsSyncs = true;
         Predicate<SentMessage> handoff = message -> message.is(HintMessage.HandoffRequest.class);
         world.loses = handoff.or(
-                message -> message.is(ReplicaMessage.Replicate.class) || message.is(ReplicaMessage.Pull.class));
+                message -> message.is(ReplicaMessage.Replicate.class) || message.is(TransferMessage.Pull.class));
         add(coordinator, 10);
         losePower(coordinator);
         world.loses = handoff;

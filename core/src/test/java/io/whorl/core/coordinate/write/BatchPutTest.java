@@ -14,6 +14,7 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.request.KeyRequest.BatchRequest;
 import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.ring.BucketDefinition;
@@ -123,7 +124,7 @@ class BatchPutTest {
         BucketDefinition bucket = bucket(Conflicts.SIBLINGS);
         WorldNode coordinator = nodes.get(2);
         world.loses = message -> message.to() == coordinator
-                && (message.is(ReplicaMessage.ReplicateAll.class) || message.is(ReplicaMessage.PullResponse.class));
+                && (message.is(ReplicaMessage.ReplicateAll.class) || message.is(TransferMessage.PullResponse.class));
         assertThat(writeAndAwait(nodes.get(0), bucket, writes("1", "a", "b", "c")).failure)
                 .isNull();
         world.run(10);

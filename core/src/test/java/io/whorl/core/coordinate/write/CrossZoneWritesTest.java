@@ -16,6 +16,7 @@ import io.whorl.core.message.CrossZoneMessage.DirectAcknowledge;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.testing.RecordingCallback;
@@ -113,7 +114,7 @@ class CrossZoneWritesTest {
     private static boolean carriesWrites(SentMessage sent) {
         return sent.is(ReplicaMessage.Replicate.class)
                 || sent.is(RepairMessage.class)
-                || sent.is(ReplicaMessage.PullResponse.class);
+                || sent.is(TransferMessage.PullResponse.class);
     }
 
     @Test
@@ -234,7 +235,7 @@ class CrossZoneWritesTest {
     @Test
     void the_coordinator_does_not_withdraw_a_touch_that_its_origin_has_completed() {
         start();
-        world.loses = sent -> sent.from() == third && carriesWrites(sent) || sent.is(ReplicaMessage.Pull.class);
+        world.loses = sent -> sent.from() == third && carriesWrites(sent) || sent.is(TransferMessage.Pull.class);
         await(third.write(values, "k", Mutation.delete(readOwn(third).history()), 1));
         world.delays = sent -> sent.from() == third || sent.to() == third ? 0 : ROUND_TRIP / 2;
 

@@ -7,6 +7,7 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.spi.Space;
 import io.whorl.core.testing.RecordingCallback;
@@ -75,7 +76,7 @@ class StaleCountersTest {
     /** The stale node can still read from its peers, but receives neither their writes nor repairs. */
     private void withholdWrites() {
         world.loses = message -> message.to() == stale
-                && (message.is(ReplicaMessage.Replicate.class) || message.is(ReplicaMessage.PullResponse.class));
+                && (message.is(ReplicaMessage.Replicate.class) || message.is(TransferMessage.PullResponse.class));
     }
 
     @Test

@@ -8,7 +8,7 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.OrderMessage.Claim;
 import io.whorl.core.message.RepairMessage;
-import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.version.DotSet;
 import java.util.List;
@@ -26,7 +26,7 @@ class UpdateHandoverTest extends KeyRaceFixture {
 
     /** Starts the first node again, and keeps repair from reaching it. */
     private void startFirstBehind() {
-        world.loses = message -> message.is(RepairMessage.class) || message.is(ReplicaMessage.Pull.class);
+        world.loses = message -> message.is(RepairMessage.class) || message.is(TransferMessage.Pull.class);
         first.start();
         world.until(() -> first.ready && first.node.isReachable(second.id()) && first.node.isReachable(third.id()));
     }

@@ -3,6 +3,7 @@ package io.whorl.testkit.simulation.product.scenarios;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.world.Kernel;
@@ -72,7 +73,7 @@ final class FollowerFaults {
     }
 
     static boolean isRepair(Message message) {
-        return message instanceof ReplicaMessage.Pull || message instanceof HintMessage;
+        return message instanceof TransferMessage.Pull || message instanceof HintMessage;
     }
 
     private void removeSource(SimulatedHost victim) {

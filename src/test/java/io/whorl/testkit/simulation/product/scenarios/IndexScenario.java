@@ -15,6 +15,7 @@ import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.spi.Space;
 import io.whorl.core.state.ClusterState;
@@ -161,7 +162,7 @@ public final class IndexScenario implements Scenario {
     private static boolean carriesWrites(Message message) {
         return message instanceof ReplicaMessage.Replicate
                 || message instanceof ReplicaMessage.ReplicateAll
-                || message instanceof ReplicaMessage.PullResponse
+                || message instanceof TransferMessage.PullResponse
                 || message instanceof RepairMessage
                 || message instanceof HintMessage;
     }

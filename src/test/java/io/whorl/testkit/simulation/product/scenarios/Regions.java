@@ -4,7 +4,7 @@ import io.whorl.BucketOperations;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.RepairMessage;
-import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.state.ClusterState;
@@ -140,8 +140,8 @@ final class Regions {
     /** Loses the messages that copy replicas, so that no slot with data can finish its move. */
     void stallCopies() {
         cluster.network().conditions().lostMessages = (to, message) -> message instanceof RepairMessage
-                || message instanceof ReplicaMessage.PullResponse
-                || message instanceof ReplicaMessage.StreamResponse;
+                || message instanceof TransferMessage.PullResponse
+                || message instanceof TransferMessage.StreamResponse;
     }
 
     void resumeCopies() {

@@ -2,6 +2,7 @@ package io.whorl.testkit.simulation.product.scenarios;
 
 import io.whorl.core.message.Message;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.testkit.simulation.world.MessageObserver;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.util.List;
@@ -27,10 +28,10 @@ final class RepairTraffic implements MessageObserver {
     }
 
     private static long bytesOf(Message message) {
-        if (message instanceof ReplicaMessage.PullResponse response) {
+        if (message instanceof TransferMessage.PullResponse response) {
             return bytesOf(response.entries());
         }
-        return message instanceof ReplicaMessage.StreamResponse response ? bytesOf(response.entries()) : 0;
+        return message instanceof TransferMessage.StreamResponse response ? bytesOf(response.entries()) : 0;
     }
 
     private static long bytesOf(List<ReplicaMessage.KeyedRecord> entries) {

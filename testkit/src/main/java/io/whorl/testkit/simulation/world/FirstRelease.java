@@ -20,6 +20,8 @@ import io.whorl.core.message.RecoveryMessage.RecoveryRejected;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.RetirementMessage;
+import io.whorl.core.message.ScanMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.ClusterLevel;
 import java.util.Set;
 
@@ -42,11 +44,11 @@ public final class FirstRelease {
             ReplicaMessage.Forward.class,
             ReplicaMessage.ForwardDone.class,
             ReplicaMessage.ForwardFailed.class,
-            ReplicaMessage.Pull.class,
-            ReplicaMessage.PullResponse.class,
-            ReplicaMessage.Stream.class,
-            ReplicaMessage.StreamResponse.class,
-            ReplicaMessage.ScanResponse.class,
+            TransferMessage.Pull.class,
+            TransferMessage.PullResponse.class,
+            TransferMessage.Stream.class,
+            TransferMessage.StreamResponse.class,
+            ScanMessage.ScanResponse.class,
             StoreHint.class,
             HintMessage.HandoffRequest.class,
             HintMessage.HandoffResponse.class,

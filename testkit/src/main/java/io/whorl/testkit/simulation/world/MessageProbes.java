@@ -6,6 +6,7 @@ import io.whorl.core.message.Message;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.state.ClusterState;
@@ -42,9 +43,9 @@ final class MessageProbes {
 
     /** Called when a message is sent over the sender's current connection. */
     void onSend(SimulatedTransport from, SimulatedConnection to, Message message) {
-        if (message instanceof ReplicaMessage.Stream stream) {
+        if (message instanceof TransferMessage.Stream stream) {
             onStreamRequest(from, to, stream);
-        } else if (message instanceof ReplicaMessage.StreamResponse response && response.upTo() == null) {
+        } else if (message instanceof TransferMessage.StreamResponse response && response.upTo() == null) {
             probes.hitIf(Probe.PARTIAL_STREAM_ENDED, response.partial());
             streams.remove(new StreamRoute(to.node(), from.self(), response.replica()));
         } else if (message instanceof ReplicaMessage.Forward) {
@@ -60,7 +61,7 @@ final class MessageProbes {
             onRejection(rejection.reason());
         } else if (message instanceof ReplicaMessage.Replicate replicate) {
             probes.hitIf(Probe.READ_REPAIR, replicate.announced().isEmpty());
-        } else if (message instanceof ReplicaMessage.PullResponse response) {
+        } else if (message instanceof TransferMessage.PullResponse response) {
             probes.hitIf(Probe.STREAM_BEGUN, response.pruned());
         } else if (message instanceof ReplicaMessage.ReadResponse response) {
             probes.hitIf(Probe.READ_FROM_HINTS, !isReplicaNode(from, response.replica()));
@@ -84,7 +85,7 @@ final class MessageProbes {
         probes.hitIf(Probe.OVERLOAD_REFUSED, reason == RejectionReason.OVERLOADED);
     }
 
-    private void onStreamRequest(SimulatedTransport from, SimulatedConnection to, ReplicaMessage.Stream stream) {
+    private void onStreamRequest(SimulatedTransport from, SimulatedConnection to, TransferMessage.Stream stream) {
         StreamRoute route = new StreamRoute(from.self(), to.node(), stream.replica());
         StreamPosition next =
                 new StreamPosition(stream.after() != null, from.incarnation(), to.incarnation(), to.number());

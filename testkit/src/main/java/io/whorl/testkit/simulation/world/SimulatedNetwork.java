@@ -5,6 +5,7 @@ import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.Address;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.world.SimulatedTransport.SimulatedConnection;
@@ -250,10 +251,10 @@ public final class SimulatedNetwork {
 
     private static boolean isRepair(Envelope envelope) {
         return envelope.message() instanceof RepairMessage
-                || envelope.message() instanceof ReplicaMessage.Pull
-                || envelope.message() instanceof ReplicaMessage.PullResponse
-                || envelope.message() instanceof ReplicaMessage.Stream
-                || envelope.message() instanceof ReplicaMessage.StreamResponse
+                || envelope.message() instanceof TransferMessage.Pull
+                || envelope.message() instanceof TransferMessage.PullResponse
+                || envelope.message() instanceof TransferMessage.Stream
+                || envelope.message() instanceof TransferMessage.StreamResponse
                 || envelope.message() instanceof ReplicaMessage.Replicate
                 || envelope.message() instanceof HintMessage;
     }

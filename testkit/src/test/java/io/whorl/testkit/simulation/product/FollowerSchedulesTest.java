@@ -13,6 +13,7 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.Violation;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.Test;
  */
 class FollowerSchedulesTest {
     private static final BiPredicate<SimulatedHost, Message> REPAIR =
-            (to, message) -> message instanceof ReplicaMessage.Pull || message instanceof HintMessage;
+            (to, message) -> message instanceof TransferMessage.Pull || message instanceof HintMessage;
 
     /** All ways in which a write reaches another replica. */
     private static final BiPredicate<SimulatedHost, Message> REPLICATION =

@@ -1,0 +1,152 @@
+package io.whorl.core.message;
+
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.version.DotSet;
+import java.util.List;
+import java.util.function.UnaryOperator;
+
+/**
+ * The messages that copy records from one replica to another, for anti-entropy and moves. A pull fetches the writes that
+ * the dot log still has, and a stream reads the records in the order of their keys.
+ */
+public sealed interface TransferMessage extends ReplicaMessage {
+    /**
+     * Requests the writes that are missing from the sender's seen-set. {@code durable} is the part of that set that the
+     * sender has synced to disk.
+     *
+     * @param acceptsStream true if the response may offer a partial stream instead; false from older nodes
+     */
+    record Pull(
+            long request,
+            ReplicaId replica,
+            long fingerprint,
+            DotSet seen,
+            DotSet durable,
+            int maxBytes,
+            boolean acceptsStream)
+            implements TransferMessage, PeerRequest {
+        @Override
+        public Urgency urgency() {
+            return Urgency.ANTI_ENTROPY;
+        }
+
+        @Override
+        public Pull mapDots(UnaryOperator<DotSet> mapper) {
+            return new Pull(
+                    request, replica, fingerprint, mapper.apply(seen), mapper.apply(durable), maxBytes, acceptsStream);
+        }
+
+        @Override
+        public NamedDots namedDots() {
+            return NamedDots.NONE;
+        }
+    }
+
+    /**
+     * The response to {@link Pull}: dots from the dot log that the requester is missing, with the records of their
+     * keys. The entries, {@code seen} and {@code durable} are all read at the same instant.
+     *
+     * @param pruned true if some of the missing dots have been pruned from the log, so that the requester must stream
+     *     the replica
+     * @param more true if the response was truncated, so that the requester must pull again
+     * @param offersStream true if there are no entries, because a partial stream would be cheaper than pulls
+     */
+    record PullResponse(
+            long request,
+            ReplicaId replica,
+            DotSet seen,
+            DotSet durable,
+            List<KeyedRecord> entries,
+            boolean pruned,
+            boolean more,
+            boolean offersStream)
+            implements TransferMessage, PeerResponse {
+        @Override
+        public long bytes() {
+            return MessageSizes.MESSAGE + MessageSizes.of(entries);
+        }
+
+        @Override
+        public PullResponse mapDots(UnaryOperator<DotSet> mapper) {
+            return new PullResponse(
+                    request,
+                    replica,
+                    mapper.apply(seen),
+                    mapper.apply(durable),
+                    DotMapping.mapAll(entries, entry -> entry.mapDots(mapper)),
+                    pruned,
+                    more,
+                    offersStream);
+        }
+
+        @Override
+        public NamedDots namedDots() {
+            return entries.isEmpty() ? NamedDots.NONE : NamedDots.toStore(NamedDots.of(entries, seen.bases()));
+        }
+    }
+
+    /**
+     * Requests the records of the next keys after {@code after}. A null {@code after} starts at the first key.
+     *
+     * @param seen the requester's seen-set, which allows a partial page; null unless a partial stream was offered
+     */
+    record Stream(long request, ReplicaId replica, long fingerprint, byte[] after, int maxBytes, DotSet seen)
+            implements TransferMessage, PeerRequest {
+        @Override
+        public Urgency urgency() {
+            return Urgency.ANTI_ENTROPY;
+        }
+
+        @Override
+        public Stream mapDots(UnaryOperator<DotSet> mapper) {
+            return seen == null ? this : new Stream(request, replica, fingerprint, after, maxBytes, mapper.apply(seen));
+        }
+
+        @Override
+        public NamedDots namedDots() {
+            return NamedDots.NONE;
+        }
+    }
+
+    /**
+     * The response to {@link Stream}: all records after the requested key and up to {@code upTo}, and the complete
+     * seen-set, read at the same instant. A null {@code upTo} means that the range extends to the last key. A key in
+     * the range that is not among the entries does not exist on the sender, unless the page is partial.
+     *
+     * @param replicated the dots of {@code seen} that the sender does not owe to any replica; empty from older nodes. In a
+     *     partial stream, the requester does not count
+     * @param partial true if the page omits the keys whose writes the requester has all seen. A deleted key then has an
+     *     entry with the empty record
+     */
+    record StreamResponse(
+            long request,
+            ReplicaId replica,
+            DotSet seen,
+            List<KeyedRecord> entries,
+            byte[] upTo,
+            DotSet replicated,
+            boolean partial)
+            implements TransferMessage, PeerResponse {
+        @Override
+        public long bytes() {
+            return MessageSizes.MESSAGE + MessageSizes.of(entries);
+        }
+
+        @Override
+        public StreamResponse mapDots(UnaryOperator<DotSet> mapper) {
+            return new StreamResponse(
+                    request,
+                    replica,
+                    mapper.apply(seen),
+                    DotMapping.mapAll(entries, entry -> entry.mapDots(mapper)),
+                    upTo,
+                    mapper.apply(replicated),
+                    partial);
+        }
+
+        @Override
+        public NamedDots namedDots() {
+            return NamedDots.toStore(NamedDots.of(entries, seen));
+        }
+    }
+}
