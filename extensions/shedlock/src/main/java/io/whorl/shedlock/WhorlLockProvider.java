@@ -20,7 +20,7 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  *
  * <p>Times are those of {@link BucketOperations#clusterTime}, so one wrong clock does not shorten a lock.
  * While a majority of the register's replicas is unreachable, the methods throw a {@link WhorlException}, and ShedLock does
- * not run the job. But {@code extend} first retries for up to 15 seconds, and {@code unlock} first waits for at least 15
+ * not run the job. But {@code extend} first retries until the lock ends, and {@code unlock} first waits for at least 15
  * seconds, and then keeps trying in the background.
  *
  * <p>A call that fails or is interrupted leaves no lock behind. A closing node or client waits up to five seconds for its

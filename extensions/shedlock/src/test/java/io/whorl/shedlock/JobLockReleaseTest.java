@@ -125,7 +125,7 @@ class JobLockReleaseTest {
         run(() -> {
             SimpleLock held = lock(0, "job")
                     .orElseThrow()
-                    .extend(SECOND.multipliedBy(10), Duration.ZERO)
+                    .extend(SECOND.multipliedBy(30), Duration.ZERO)
                     .orElseThrow();
             isolateFirstNode();
 
@@ -133,27 +133,6 @@ class JobLockReleaseTest {
                     .isInstanceOf(QuorumUnavailableException.class);
 
             world.sleep(SECOND);
-            assertThat(lock(1, "job")).isPresent();
-        });
-    }
-
-    /** ShedLock's {@code KeepAliveLockProvider} extends and unlocks under one monitor. */
-    @Test
-    void an_extension_gives_up_in_a_long_outage_and_leaves_the_lock_taken() {
-        run(() -> {
-            SimpleLock held = lock(0, "job").orElseThrow();
-            isolateFirstNode();
-            CompletableFuture<Void> extension = world.spawn(
-                    "extend",
-                    () -> assertThatThrownBy(() -> held.extend(Duration.ofHours(1), Duration.ZERO))
-                            .isInstanceOf(QuorumUnavailableException.class));
-            world.sleep(SECOND.multipliedBy(30));
-
-            assertThat(extension).isCompleted();
-            assertThat(lock(1, "job")).isEmpty();
-
-            cluster.network().heal();
-            held.unlock();
             assertThat(lock(1, "job")).isPresent();
         });
     }

@@ -34,9 +34,6 @@ public final class JobLock {
     /** A shutdown waits for a job's release, and Spring and Kubernetes give a shutdown 30 s. */
     private static final Duration MAX_RELEASE_WAIT = Duration.ofSeconds(15);
 
-    /** ShedLock's keep-alive holds up the job's unlock, and the renewals of other jobs, for as long as an extension takes. */
-    private static final long MAX_EXTENSION_RETRY_NANOS = MAX_RELEASE_WAIT.toNanos();
-
     /** Keeps sums of nanoseconds from overflowing. */
     private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
@@ -114,18 +111,16 @@ public final class JobLock {
     }
 
     /**
-     * Counts both times again from now. Returns false if the lock has ended. Retries for a while, because ShedLock
+     * Counts both times again from now. Returns false if the lock has ended. Retries while the lock holds, because ShedLock
      * stops renewing a lock after one exception.
      */
     public boolean extend(Duration atMost, Duration atLeast) {
-        long retryUntil = requests.platform().nanoTime() + MAX_EXTENSION_RETRY_NANOS;
         for (int failures = 0; !isReleasing; failures++) {
             try {
                 return tryExtend(atMost, atLeast);
             } catch (WhorlException e) {
                 if (!TransientFailures.isTransient(e, requests)
                         || !now().isBefore(confirmedEnd)
-                        || requests.platform().nanoTime() - retryUntil >= 0
                         || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
