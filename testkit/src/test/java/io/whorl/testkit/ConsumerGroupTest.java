@@ -489,6 +489,29 @@ class ConsumerGroupTest {
         });
     }
 
+    @Tag("slow")
+    @Tag("background")
+    @Test
+    void a_slow_missed_does_not_rewind_the_other_consumers() {
+        run(() -> {
+            Indexer slow = startIndexer();
+            Indexer other = startIndexer();
+            putAll("value");
+            other.subscription.awaitCurrent(LIMIT);
+            slow.blocksOn = KeyEvent.Missed.class::isInstance;
+            groups().reset("products", "indexer");
+            world.sleep(Duration.ofSeconds(20));
+            assertThat(slow.isBlocked).isTrue();
+            other.events.clear();
+
+            world.sleep(Duration.ofSeconds(40));
+            slow.release.complete(null);
+            other.subscription.awaitCurrent(LIMIT);
+
+            assertThat(other.events).isEmpty();
+        });
+    }
+
     @Test
     void a_handler_that_hangs_is_logged_once_with_its_key() {
         try (CapturedLog log = new CapturedLog()) {

@@ -230,7 +230,11 @@ public final class RegisterReservations {
             long limitNanos = Math.min(MAX_WEAK_WAIT_NANOS, request.timeoutNanos() / 4 + ageNanos / 4);
             context.schedule(Math.max(0, limitNanos - ageNanos), () -> {
                 if (waiting.contains(held)) {
-                    byPriority.values().removeIf(found -> found.isWeak);
+                    // A reservation that is queued behind a transaction does not delay it, and keeps its place.
+                    boolean isQueued = !held.isChange && request.priority() != NO_PRIORITY;
+                    (isQueued ? byPriority.headMap(request.priority()) : byPriority)
+                            .values()
+                            .removeIf(found -> found.isWeak);
                     onReleased();
                 }
             });

@@ -2,7 +2,9 @@ package io.whorl.internal.admin;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.ChangeRefusedException;
+import io.whorl.api.OverloadedException;
 import io.whorl.api.QuorumUnavailableException;
+import io.whorl.api.RequestTimedOutException;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.LivenessMessage.PeerStatus;
 import io.whorl.core.node.NodeMonitor;
@@ -80,7 +82,10 @@ public final class ClusterAdmin {
             } else {
                 changes.submit("raising the cluster level", new ClusterChange.RaiseLevel(ClusterLevel.SPARE_GATES));
             }
-        } catch (ChangeRefusedException | QuorumUnavailableException e) {
+        } catch (ChangeRefusedException
+                | QuorumUnavailableException
+                | RequestTimedOutException
+                | OverloadedException e) {
             LOG.warn(SINGLE_GATE, e.getMessage());
         }
     }

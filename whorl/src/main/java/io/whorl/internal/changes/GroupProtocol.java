@@ -337,7 +337,9 @@ final class GroupProtocol<K, V> {
             share.stop();
         } else if (!share.isStopped()
                 && stored.seats().size() > 1
-                && share.lease().isInCallFor(maxCallNanos)) {
+                && share.lease().isInCallFor(maxCallNanos)
+                // A late Missed rewinds the group, which would make the same call late for the next consumer.
+                && share.lease().lastKey() != null) {
             maxCallNanos *= 2;
             share.stop();
         }

@@ -154,7 +154,9 @@ final class GroupShare<K, V> {
         Set<ByteKey> listed = new HashSet<>();
         long bytes = 0;
         for (Redelivery entry : stored.redeliveries()) {
-            listed.add(new ByteKey(entry.key()));
+            if (!BusyKeys.isMark(entry, clusterMillis())) {
+                listed.add(new ByteKey(entry.key()));
+            }
             bytes += BYTES_PER_REDELIVERY + entry.key().length;
         }
         for (byte[] key : stream.takeBlockingKeys()) {
