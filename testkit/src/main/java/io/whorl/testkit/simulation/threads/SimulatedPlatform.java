@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeoutException;
@@ -149,7 +148,7 @@ public final class SimulatedPlatform implements Platform {
 
     @Override
     public <E> Set<E> newConcurrentSet() {
-        return new CopyOnWriteArraySet<>();
+        return new SnapshotSet<>();
     }
 
     @Override
