@@ -109,7 +109,8 @@
     <whorl.jit.frugal>-XX:FreqInlineSize=50 -XX:InlineSmallCode=400 -XX:MaxInlineLevel=5</whorl.jit.frugal>
     <!-- For the modules whose slow tests are CPU-bound. The profile "release" switches them to C2. -->
     <whorl.test.jit.computing>-XX:TieredStopAtLevel=1</whorl.test.jit.computing>
-    <!-- For the modules whose CPU-bound tests are all tagged "background". -->
+    <!-- For src/test, whose CPU-bound tests are all tagged "background". On simulated clusters, C2 pays off only after
+         more than three minutes of CPU time. -->
     <whorl.test.jit.background>${whorl.test.jit.computing}</whorl.test.jit.background>
     <!-- mvn verify -Djacoco.skip=false measures coverage. -->
     <jacoco.skip>true</jacoco.skip>
@@ -121,6 +122,8 @@
     <!-- Maven builds three modules at a time (.mvn/maven.config), and each further JVM repeats class loading and JIT
          compilation. So only the modules that most others wait for use two. -->
     <whorl.test.forks>1</whorl.test.forks>
+    <!-- For core. -->
+    <whorl.test.forks.computing>2</whorl.test.forks.computing>
     <!-- For src/test. -->
     <whorl.test.forks.suites>1</whorl.test.forks.suites>
     <!-- Tests tagged "slow" are skipped. With -Dtests=all the expression is "slow & all", which matches no test. -->
@@ -141,6 +144,8 @@
     <whorl.phase.simulation-check>none</whorl.phase.simulation-check>
     <!-- Those profiles skip whorl-server.jar, because compressing RocksDB's libraries would slow their programs down. -->
     <whorl.phase.server-jar>package</whorl.phase.server-jar>
+    <!-- Takes effect only in the profile "release". -->
+    <whorl.phase.sbom>prepare-package</whorl.phase.sbom>
 
     <!-- "mvn deploy" fails until the publisher sets these. The BOM has no parent, so it repeats them. -->
     <publish.url/>
@@ -930,7 +935,7 @@
               <execution>
                 <!-- Before packaging, because the runnable jars contain their SBOMs. -->
                 <id>sbom</id>
-                <phase>prepare-package</phase>
+                <phase>${whorl.phase.sbom}</phase>
                 <goals>
                   <goal>makeBom</goal>
                 </goals>
@@ -1047,6 +1052,10 @@
         <whorl.test.jit.background>-XX:TieredStopAtLevel=1</whorl.test.jit.background>
         <!-- src/test is the last module, and its slow tests wait for other processes much of the time. -->
         <whorl.test.forks.suites>2</whorl.test.forks.suites>
+        <!-- The other jobs keep the cores busy, so a second JVM would only repeat the work of C2. -->
+        <whorl.test.forks.computing>1</whorl.test.forks.computing>
+        <!-- Each SBOM hashes RocksDB's large jar with eight algorithms. Only the runnable jars keep theirs. -->
+        <whorl.phase.sbom>none</whorl.phase.sbom>
       </properties>
     </profile>
 

@@ -17,7 +17,7 @@
 
   <properties>
     <whorl.module.name>io.whorl.core</whorl.module.name>
-    <whorl.test.forks>2</whorl.test.forks>
+    <whorl.test.forks>${whorl.test.forks.computing}</whorl.test.forks>
     <groups>${whorl.test.groups.portable}</groups>
     <whorl.test.jit>${whorl.test.jit.computing}</whorl.test.jit>
   </properties>

@@ -19,7 +19,6 @@
     <whorl.module.name>io.whorl.testkit</whorl.module.name>
     <whorl.test.forks>2</whorl.test.forks>
     <groups>${whorl.test.groups.portable}</groups>
-    <whorl.test.jit>${whorl.test.jit.background}</whorl.test.jit>
   </properties>
 
   <dependencies>

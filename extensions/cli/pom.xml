@@ -20,6 +20,8 @@
     <whorl.module.name>io.whorl.cli</whorl.module.name>
     <!-- picocli's annotations are meant for its annotation processor, which is not used here. -->
     <whorl.lint>all,-processing,-classfile</whorl.lint>
+    <!-- The runnable jar contains its SBOM, so .ci/run builds this one too. -->
+    <whorl.phase.sbom>prepare-package</whorl.phase.sbom>
   </properties>
 
   <dependencies>
