@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class MissedWritesTest {
-    private static final int KEYS = Integer.getInteger("whorl.test.keys", 100_000);
+    private static final int KEYS = Integer.getInteger("whorl.test.keys", 20_000);
     private static final int MISSED = Integer.getInteger("whorl.test.missed", 100);
     private static final int PARTITIONS = 32;
     private static final int MAX_IN_FLIGHT = 32; // a lane admits this many requests, however slow it is

@@ -17,9 +17,9 @@ class HouseRulesTest {
     /** Matches class names that do not describe the purpose of the class. */
     private static final Pattern VAGUE_NAME = Pattern.compile(".*(Impl|Manager|Helper|Helpers|Util|Utils)\\.java");
 
-    /** The literals are split so that this file passes its own test. */
+    /** The literals are split so that this file passes its own test. The lookahead only saves time. */
     private static final Pattern UNFINISHED_WORK =
-            Pattern.compile("\\b(" + "TO" + "DO|FIX" + "ME|X" + "XX)\\b|@Dis" + "abled");
+            Pattern.compile("(?=[TFX@])(\\b(" + "TO" + "DO|FIX" + "ME|X" + "XX)\\b|@Dis" + "abled)");
 
     private static final Pattern SLEEP = Pattern.compile("Thread\\.sl" + "eep|TimeUnit\\.\\w+\\.sl" + "eep");
 
@@ -33,12 +33,12 @@ class HouseRulesTest {
 
     private static final Pattern STATIC_UUID = Pattern.compile("UUID(\\.|::)randomUUID");
 
-    private final List<Path> sources =
+    private static final List<Path> SOURCES =
             Repository.javaSources().stream().map(repository()::relativize).toList();
 
     @Test
     void finds_the_sources_of_all_modules() {
-        assertThat(sources.stream().map(HouseRulesTest::toUnixPath))
+        assertThat(SOURCES.stream().map(HouseRulesTest::toUnixPath))
                 .anyMatch(name -> name.startsWith("core/src/main/java/"))
                 .anyMatch(name -> name.startsWith("storage/src/main/java/"))
                 .anyMatch(name -> name.startsWith("transport/src/main/java/"))
@@ -50,7 +50,7 @@ class HouseRulesTest {
     @Test
     void every_package_has_a_package_info() {
         TreeSet<String> missing = new TreeSet<>();
-        for (Path source : sources) {
+        for (Path source : SOURCES) {
             Path folder = source.getParent();
             if (toUnixPath(source).contains("src/main/java/")
                     && !Files.exists(repository().resolve(folder).resolve("package-info.java"))) {
@@ -62,7 +62,7 @@ class HouseRulesTest {
 
     @Test
     void no_class_has_a_vague_name() {
-        assertThat(sources)
+        assertThat(SOURCES)
                 .as("Impl, Manager, Helper and Util are vague: name the class after what it is")
                 .filteredOn(source -> !source.endsWith("WhorlProxyManager.java")) // named after Bucket4j's interface
                 .noneMatch(source ->
@@ -71,7 +71,7 @@ class HouseRulesTest {
 
     @Test
     void no_file_has_a_marker_of_unfinished_work_or_a_disabled_test() {
-        assertThat(filesWith(UNFINISHED_WORK, sources))
+        assertThat(filesWith(UNFINISHED_WORK, SOURCES))
                 .as("files with a marker of unfinished work or a disabled test")
                 .isEmpty();
     }
@@ -101,20 +101,20 @@ class HouseRulesTest {
 
     @Test
     void code_that_calls_the_application_expects_undeclared_checked_exceptions() {
-        assertThat(filesWith(UNCHECKED_ONLY, sources))
+        assertThat(filesWith(UNCHECKED_ONLY, SOURCES))
                 .as("files that miss Kotlin's checked exceptions: use ApplicationGuard, or catch Throwable to clean up")
                 .noneMatch(name -> name.matches("(whorl|testkit|extensions/spring-boot-starter)/src/main/.*"));
     }
 
     @Test
     void no_id_comes_from_the_method_that_tests_of_applications_mock() {
-        assertThat(filesWith(STATIC_UUID, sources))
+        assertThat(filesWith(STATIC_UUID, SOURCES))
                 .as("files whose ids a mock of UUID makes equal: use Platform.randomUuid or a SecureRandom")
                 .allMatch(name -> !name.contains("src/main/") || name.matches("(examples|benchmarks)/.*"));
     }
 
     private List<Path> tests() {
-        return sources.stream()
+        return SOURCES.stream()
                 .filter(source -> toUnixPath(source).contains("src/test/java/"))
                 .toList();
     }

@@ -9,9 +9,7 @@ import io.whorl.api.CausalContext;
 import io.whorl.api.IndexField;
 import io.whorl.core.field.JsonFieldReader;
 import io.whorl.core.field.TermCodec;
-import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.Envelope;
-import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.codec.ClusterStateCodec;
 import io.whorl.core.version.BoundContext;
 import io.whorl.core.version.ChecksumEnvelope;
@@ -133,7 +131,7 @@ class FuzzTest {
     void cluster_states() {
         fuzz(
                 "cluster states",
-                () -> ClusterStateCodec.encode(state()),
+                () -> ClusterStateCodec.encode(generator.state()),
                 bytes -> ClusterStateCodec.encode(ClusterStateCodec.decode(bytes)),
                 MalformedBytesException.class);
     }
@@ -291,14 +289,6 @@ class FuzzTest {
 
     private byte[] record() {
         return RecordCodec.encode(generator.entry().record());
-    }
-
-    private ClusterState state() {
-        while (true) {
-            if (generator.envelope().message() instanceof ClusterMessage.StateUpdate state) {
-                return state.state();
-            }
-        }
     }
 
     private static byte[] join(byte[]... parts) {

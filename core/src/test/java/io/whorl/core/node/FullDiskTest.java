@@ -14,6 +14,7 @@ import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A full disk rejects writes, and has no other effect on the node. */
@@ -88,6 +89,7 @@ class FullDiskTest {
     }
 
     @Test
+    @Tag("slow")
     void a_join_completes_whenever_the_new_nodes_disk_is_full_for_a_while() {
         for (int batches = 0; batches < 120; batches += 7) {
             TestWorld trial = new TestWorld(batches);

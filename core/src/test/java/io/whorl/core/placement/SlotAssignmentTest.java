@@ -104,15 +104,17 @@ class SlotAssignmentTest {
         }
 
         long minCost() {
-            return minCost(0, new int[nodes.count()], 0);
+            List<List<Integer>> choices =
+                    IntStream.range(0, PARTITIONS).mapToObj(this::permitted).toList();
+            return minCost(choices, 0, new int[nodes.count()], 0);
         }
 
-        private long minCost(int partition, int[] loads, long cost) {
+        private long minCost(List<List<Integer>> choices, int partition, int[] loads, long cost) {
             if (partition == PARTITIONS) {
                 return cost + penalty(loads);
             }
             long minCost = Long.MAX_VALUE;
-            for (int set : permitted(partition)) {
+            for (int set : choices.get(partition)) {
                 long sum = cost;
                 int[] newLoads = loads.clone();
                 for (int node = 0; node < loads.length; node++) {
@@ -121,7 +123,7 @@ class SlotAssignmentTest {
                         sum += cost(partition, node);
                     }
                 }
-                minCost = Math.min(minCost, minCost(partition + 1, newLoads, sum));
+                minCost = Math.min(minCost, minCost(choices, partition + 1, newLoads, sum));
             }
             return minCost;
         }

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -214,6 +215,7 @@ class QuarantineTest {
 
     /** Any batch of the salvage and the rebuild may be the last one that survives a crash. */
     @Test
+    @Tag("slow")
     void a_crash_at_any_moment_of_the_repair_loses_nothing() {
         int crashes = 0;
         for (int after = 0; after < 30; after++) {

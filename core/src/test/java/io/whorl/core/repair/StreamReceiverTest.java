@@ -11,6 +11,7 @@ import io.whorl.core.repair.RepairTestCluster.RepairTestNode;
 import io.whorl.core.replica.Replica;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -208,6 +209,7 @@ class StreamReceiverTest {
     }
 
     @Test
+    @Tag("slow")
     void a_replica_that_is_far_behind_pulls_each_record_from_one_peer_only() {
         cluster = new RepairTestCluster(3, 8);
         cluster.batchBytes = 1_000;

@@ -21,9 +21,11 @@ import io.whorl.core.state.ClusterChange.ChangeBucket;
 import io.whorl.core.state.codec.ChangeCodec;
 import io.whorl.core.state.codec.ClusterStateCodec;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,6 +45,8 @@ class MoveChangesTest {
     private int nodes;
     /** The nodes that have a complete replica, by bucket and partition. */
     private final Map<ReplicaId, TreeSet<NodeId>> complete = new TreeMap<>();
+    /** A step leaves the slots of most partitions as they were. */
+    private final Set<List<?>> checkedSlots = new HashSet<>();
 
     @Test
     @Tag("slow")
@@ -86,6 +90,7 @@ class MoveChangesTest {
         random = new SplittableRandom(walk);
         nodes = 0;
         complete.clear();
+        checkedSlots.clear();
         List<Member> initialMembers = new ArrayList<>();
         for (int i = random.nextInt(1, 6); i > 0; i--) {
             initialMembers.add(newMember());
@@ -225,21 +230,27 @@ class MoveChangesTest {
     private void check(BucketDefinition bucket, int partition) {
         ReplicaSlots slots = state.slots(bucket, partition);
         assertThat(slots.count()).isPositive();
-        assertThat(slots.readers()).doesNotHaveDuplicates();
-        assertThat(slots.slots().stream().flatMap(slot -> slot.writers().stream()))
-                .doesNotHaveDuplicates();
         assertThat(complete(bucket, partition)).containsAll(slots.readers());
-        assertThat(slots.slots().stream().filter(slot -> slot.writers().size() > 1 || slot.required()))
-                .hasSizeLessThan(2);
-        for (Slot slot : slots.slots()) {
-            boolean excluded = slot.reader().isEmpty() && !slot.required();
-            assertThat(slot.counts()).isEqualTo(!excluded && !slot.required());
+        if (checkedSlots.add(List.of(slots.slots(), slots.readers()))) {
+            check(slots);
         }
         for (NodeId node : slots.writers()) {
             assertThat(state.member(node).orElseThrow().status()).isNotEqualTo(Member.MembershipStatus.REMOVED);
         }
         assertThat(state.fallbacks(bucket, partition)).noneMatch(slots::isWriter);
         assertThat(state.replicaNodes(bucket, partition)).containsAll(slots.writers());
+    }
+
+    private static void check(ReplicaSlots slots) {
+        assertThat(slots.readers()).doesNotHaveDuplicates();
+        assertThat(slots.slots().stream().flatMap(slot -> slot.writers().stream()))
+                .doesNotHaveDuplicates();
+        assertThat(slots.slots().stream().filter(slot -> slot.writers().size() > 1 || slot.required()))
+                .hasSizeLessThan(2);
+        for (Slot slot : slots.slots()) {
+            boolean excluded = slot.reader().isEmpty() && !slot.required();
+            assertThat(slot.counts()).isEqualTo(!excluded && !slot.required());
+        }
     }
 
     private void stabilize(int walk) {

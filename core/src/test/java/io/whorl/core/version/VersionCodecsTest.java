@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -201,6 +202,7 @@ class VersionCodecsTest {
     }
 
     @Test
+    @Tag("slow")
     void arbitrary_bytes_are_rejected_or_are_a_canonical_encoding() {
         int accepted = 0;
         for (int seed = 0; seed < 15_000; seed++) {

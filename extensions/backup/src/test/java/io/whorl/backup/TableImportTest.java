@@ -28,6 +28,7 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -259,6 +260,7 @@ class TableImportTest {
                 "\n{\"id\":1,\"a\":[|1,",
                 "\n{\"id\":1,\"a\":\"|x"
             })
+    @Tag("slow")
     void an_endless_row_is_rejected(String startAndRepetition) {
         String[] parts = startAndRepetition.split("\\|");
         InputStream endless = new InputStream() {

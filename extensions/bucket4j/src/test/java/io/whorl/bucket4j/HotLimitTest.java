@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -72,6 +73,7 @@ class HotLimitTest {
 
     @ParameterizedTest(name = "{0} ms more for a round trip")
     @ValueSource(ints = {0, 220})
+    @Tag("slow")
     void every_call_is_answered_and_exactly_the_tokens_are_granted(int millis) {
         run(() -> {
             cluster.network()
@@ -97,6 +99,7 @@ class HotLimitTest {
 
     @ParameterizedTest(name = "node {0} is distant")
     @ValueSource(ints = {0, 1, 2})
+    @Tag("slow")
     void a_distant_instance_gets_tokens_while_near_ones_keep_taking_them(int distant) {
         run(() -> {
             cluster.network().conditions().delay = 0;

@@ -229,6 +229,7 @@ class WhorlAutoConfigurationTest {
     }
 
     @Test
+    @Tag("slow")
     void a_node_that_stops_itself_breaks_the_applications_liveness(@TempDir Path directory) {
         BlockingQueue<Object> states = new LinkedBlockingQueue<>();
         Path data = directory.resolve("data");

@@ -257,14 +257,10 @@ class HotCodecTest {
                     .build()
                     .toByteArray();
         }
-        Wire.ReadAnswer parts = Wire.ReadAnswer.newBuilder()
-                .setRecord(FieldCodec.record(generator.entry().record()))
-                .setBases(FieldCodec.dots(generator.entry().dots()))
-                .build();
         return switch (random.nextInt(5)) {
             case 0 -> new byte[random.nextInt(9)];
-            case 1, 2 -> parts.getRecord().toByteArray();
-            default -> parts.getBases().toByteArray();
+            case 1, 2 -> FieldCodec.record(generator.entry().record()).toByteArray();
+            default -> FieldCodec.dots(generator.entry().dots()).toByteArray();
         };
     }
 

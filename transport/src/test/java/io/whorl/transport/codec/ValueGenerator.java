@@ -241,7 +241,7 @@ class ValueGenerator {
         });
     }
 
-    ClusterState state() {
+    public ClusterState state() {
         List<Member> members = new ArrayList<>();
         for (int i = upTo(4); i >= 0; i--) {
             members.add(member());

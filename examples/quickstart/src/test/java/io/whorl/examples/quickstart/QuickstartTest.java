@@ -34,7 +34,8 @@ class QuickstartTest {
     void rows_contain_only_named_characters() {
         List<UnicodeRow> rows = UnicodeRow.all();
 
-        assertThat(rows).hasSizeGreaterThan(140_000).doesNotHaveDuplicates();
+        assertThat(rows).hasSizeGreaterThan(140_000);
+        assertThat(rows.stream().distinct().count()).as("distinct rows").isEqualTo(rows.size());
         assertThat(rows)
                 .contains(
                         new UnicodeRow("U+0041", "LATIN CAPITAL LETTER A"), new UnicodeRow("U+1F600", "GRINNING FACE"));
