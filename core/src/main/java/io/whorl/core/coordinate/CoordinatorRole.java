@@ -133,7 +133,7 @@ final class CoordinatorRole {
         return admitted > 0 || !waiting.isEmpty();
     }
 
-    /** Returns true if this node needs a new claim for its next update, and its earlier ones have reached the other replicas. */
+    /** Returns true if this node needs a new claim for its next update, and its earlier ones have completed. */
     boolean isVacant() {
         return phase == RolePhase.IDLE
                 && !hasWrites()

@@ -3,6 +3,7 @@ package io.whorl.core.coordinate;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.Vacancies.VacancyNotice;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Mutation;
@@ -15,6 +16,7 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
@@ -151,7 +153,7 @@ public final class CoordinatorRoles {
             vacant.set(partition, lanePartitions.test(partition));
         }
         roles.forEach((scope, role) -> {
-            if (!scope.local() && !role.isVacant() && !scope.peers(shard).isEmpty()) {
+            if (scope.local() || (!role.isVacant() && !scope.peers(shard).isEmpty())) {
                 vacant.clear(scope.replica().partition());
             }
         });
@@ -274,10 +276,16 @@ public final class CoordinatorRoles {
 
     /** Called when a peer has connected, or responds again. The two nodes may have passed over each other. */
     public void onArrived(NodeId peer) {
-        arrivals.put(
+        PeerArrival previous = arrivals.put(
                 peer,
                 new PeerArrival(
                         shard.now(), Math.max(shard.epoch(), shard.peers().handshakeEpoch(peer))));
+        // A starting peer arrives twice, by its connection and by gossip, and cannot find this node silent in between.
+        if (previous != null && shard.now() - previous.nanos >= PeerMonitor.SILENCE_NANOS) {
+            Optional.ofNullable(shard.peerIncarnations().get(peer))
+                    .map(vacancies::get)
+                    .ifPresent(Vacancies::clear);
+        }
         roles.forEach((scope, role) -> {
             if (scope.peers(shard).contains(peer)) {
                 role.revoke();

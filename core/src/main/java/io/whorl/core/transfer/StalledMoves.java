@@ -14,7 +14,7 @@ import io.whorl.core.state.ZoneSlots;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
@@ -45,7 +45,7 @@ final class StalledMoves {
     private final Map<Integer, NodeOutage> outages = new TreeMap<>();
 
     /** For each partition, the start epochs of the moves that were aborted for a silence during this rebalancing. */
-    private final Map<Integer, Set<Long>> silenceAborts = new TreeMap<>();
+    private final Map<Integer, SortedSet<Long>> silenceAborts = new TreeMap<>();
 
     /** Since when the awaited node has been unreachable or silent, for the move that began in the given epoch. */
     private record NodeOutage(long begun, long since) {}
@@ -118,8 +118,10 @@ final class StalledMoves {
 
     /** Any watcher may abort, because only those that coordinate requests notice a silence. */
     private void abortIfBlocking(Move move, NodeId silent, long silenceNanos) {
-        Set<Long> aborted = silenceAborts.computeIfAbsent(move.partition(), partition -> new TreeSet<>());
-        if (silenceNanos >= SILENCE_BACKOFF.delayAfter(aborted.size())
+        SortedSet<Long> aborted = silenceAborts.computeIfAbsent(move.partition(), partition -> new TreeSet<>());
+        if (silenceNanos
+                        >= SILENCE_BACKOFF.delayAfter(
+                                aborted.headSet(move.startEpoch()).size())
                 && reachesVoters()
                 && blocksWrites(move, silent)) {
             aborted.add(move.startEpoch());

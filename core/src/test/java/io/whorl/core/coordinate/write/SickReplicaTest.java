@@ -3,6 +3,7 @@ package io.whorl.core.coordinate.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.NodeEvent;
 import io.whorl.core.config.InboxLimits;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.ReadResult;
@@ -162,6 +163,21 @@ class SickReplicaTest extends KeyRaceFixture {
         assertThat(deletesAtOnce()).isTrue();
 
         assertThat(await(update("book+pen", beforeDelete)).result.conflict()).isPresent();
+        assertThat(deletesAtOnce()).isFalse();
+    }
+
+    @Test
+    void a_notice_ends_when_its_sender_returns_from_a_silence() {
+        start(BucketOptions.builder());
+        restartFirst();
+        world.loses = message -> message.to() == first || message.from() == first;
+        third.events.clear();
+        world.until(() -> third.events.stream().anyMatch(NodeEvent.MemberSuspected.class::isInstance));
+        world.loses = SickReplicaTest::declaresVacancies;
+        world.until(() -> third.events.stream().anyMatch(NodeEvent.MemberReturned.class::isInstance));
+        world.run(1);
+        slowDown(message -> message.to() == first && isWrite(message));
+
         assertThat(deletesAtOnce()).isFalse();
     }
 
