@@ -81,6 +81,15 @@ public final class DatabaseFile {
 
     /** RocksDB does not read past a damaged block. A copy that a crash leaves behind is one more table file to examine. */
     private static boolean hasNeededEntryAfterDamage(Path file, FamilyEntryTest test) throws IOException {
+        try {
+            new TableFile(file).close();
+        } catch (RocksDBException e) {
+            rethrowIoError(e);
+            return false;
+        }
+        if (file.toFile().getUsableSpace() < Files.size(file)) {
+            throw new IOException("reading past its damage needs " + Files.size(file) + " free bytes for a copy");
+        }
         Path copy = Files.createTempFile(file.getParent(), "copy-", TABLE);
         try {
             Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);

@@ -9,6 +9,7 @@ import io.whorl.storage.DatabaseFile.FileVerdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Set;
@@ -96,10 +97,13 @@ class DatabaseFileTest {
     @Test
     void a_truncated_table_is_unreadable_but_an_io_error_is_no_verdict() throws IOException {
         Path file = write(".sst");
+        FileTime untouched = FileTime.fromMillis(1_000_000);
+        Files.setLastModifiedTime(directory, untouched);
         for (int length : new int[] {100_000, 10, 0}) {
             Files.write(file, Arrays.copyOf(Files.readAllBytes(file), length));
             assertThat(examine(file, -1)).isEqualTo(FileVerdict.PARTLY_UNREADABLE);
         }
+        assertThat(Files.getLastModifiedTime(directory)).as("no copy is made").isEqualTo(untouched);
 
         Files.delete(file);
         assertThatThrownBy(() -> examine(file, -1)).isInstanceOf(IOException.class);

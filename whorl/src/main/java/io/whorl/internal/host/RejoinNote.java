@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param cluster the id of the cluster
  * @param clusterName its name
  * @param address the member's own address
- * @param lastRetirement the number of the latest actor retirement
+ * @param lastRetirement the number of the latest actor retirement. In the file it is optional, and follows an empty address
  * @param peers the addresses of the other members, because the first node of a cluster may have no contact points
  */
 record RejoinNote(ClusterId cluster, String clusterName, Address address, long lastRetirement, List<Address> peers) {
@@ -58,23 +58,24 @@ record RejoinNote(ClusterId cluster, String clusterName, Address address, long l
         ClusterId cluster = new ClusterId(in.i64());
         String name = in.text();
         Address address = Address.parse(in.text());
-        long lastRetirement = in.i64();
+        long lastRetirement = 0;
         List<Address> peers = new ArrayList<>();
         while (in.remaining() > 0) {
-            peers.add(Address.parse(in.text()));
+            String peer = in.text();
+            if (peer.isEmpty()) {
+                lastRetirement = in.i64();
+                break;
+            }
+            peers.add(Address.parse(peer));
         }
         return new RejoinNote(cluster, name, address, lastRetirement, peers);
     }
 
     /** Returns false if the file could not be written. */
     boolean write(Path database) {
-        ByteWriter out = new ByteWriter()
-                .i64(cluster.value())
-                .text(clusterName)
-                .text(address.toString())
-                .i64(lastRetirement);
+        ByteWriter out = new ByteWriter().i64(cluster.value()).text(clusterName).text(address.toString());
         peers.forEach(peer -> out.text(peer.toString()));
-        return SealedFile.write(database.resolve(FILE), out);
+        return SealedFile.write(database.resolve(FILE), out.text("").i64(lastRetirement));
     }
 
     /** Returns false if the file remains. */

@@ -16,12 +16,14 @@ import io.whorl.storage.DatabaseFile.FileVerdict;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
@@ -46,6 +48,9 @@ final class DamagedFileCleanup {
     /** Together with their pauses, these passes take at least half a minute. */
     private static final int PASSES_BEFORE_WARNING = 5;
 
+    /** Passes that lack a report or a file hold actor retirement back for about three hours. */
+    private static final int MAX_PASSES_BEFORE_RETIREMENT = 20;
+
     private static final int MAX_PAUSE_DOUBLINGS = 10;
 
     private final SelfReplacement replacement;
@@ -61,6 +66,9 @@ final class DamagedFileCleanup {
     private final Deque<Path> files = new ArrayDeque<>();
     private final Deque<Path> redundant = new ArrayDeque<>();
     private boolean hasNeededFile;
+    private Set<ReplicaId> readable = Set.of();
+    private volatile boolean isPassComplete;
+    private int completePasses;
     private int passes;
     private long nextPassAt;
     private boolean wasStable;
@@ -95,6 +103,10 @@ final class DamagedFileCleanup {
                 if (!isStopped) {
                     task.run();
                 }
+            } catch (NoSuchFileException e) {
+                LOG.debug("A damaged database was deleted during its cleanup", e);
+                abandonPass();
+                schedule(POLL_NANOS, this::poll);
             } catch (IOException | UncheckedIOException e) {
                 replacement.holdRetirement(false);
                 LOG.warn("A damaged database cannot be deleted, and stays until the next start: {}", e.toString());
@@ -112,35 +124,56 @@ final class DamagedFileCleanup {
         boolean isStable = RebalanceProgress.isStable(state);
         if (isStable != wasStable) {
             wasStable = isStable;
+            abandonPass();
             passes = 0;
+            completePasses = 0;
             nextPassAt = lane.nanoTime();
         }
-        replacement.holdRetirement(!remaining.isEmpty() && (!isStable || passes < PASSES_BEFORE_WARNING));
+        if (!remaining.containsAll(databases)) {
+            abandonPass();
+        }
+        boolean isUndecided = completePasses < PASSES_BEFORE_WARNING && passes < MAX_PASSES_BEFORE_RETIREMENT;
+        replacement.holdRetirement(!remaining.isEmpty() && (!isStable || isUndecided));
         if (remaining.isEmpty()) {
             return;
         }
         if (lane.nanoTime() - nextPassAt < 0 || !mayDelete(state)) {
             schedule(POLL_NANOS, this::poll);
-            return;
-        }
-        if (databases.isEmpty()) {
+        } else if (databases.isEmpty()) {
             remaining.forEach(databases::push);
+            beginPass(state);
+        } else {
+            requestReports(state);
         }
+    }
+
+    /** The rebuild shows that the other copies are readable. Before its end a scan does, if nothing else has made room. */
+    private void beginPass(ClusterState state) throws IOException {
+        isPassComplete = true;
+        readable = Set.of();
+        if (wasStable || passes < PASSES_BEFORE_WARNING - 1) {
+            requestReports(state);
+        } else {
+            new ReplicaReadCheck(gateway, lane, state, this::onReadChecked).start();
+        }
+    }
+
+    private void onReadChecked(Set<ReplicaId> replicas) {
+        readable = replicas;
+        schedule(0, this::poll);
+    }
+
+    private void abandonPass() {
+        databases.clear();
+        files.clear();
+    }
+
+    private void requestReports(ClusterState state) throws IOException {
         if (files.isEmpty()) {
             files.addAll(DatabaseFile.list(databases.element().path()));
             hasNeededFile = false;
         }
-        // The rebuild reads every register from a majority. Before its end, registers go only if nothing else has made
-        // room.
-        if (isStable || passes < PASSES_BEFORE_WARNING - 1) {
-            findReplicatedDots(isStable);
-        } else {
-            new RegisterReadCheck(gateway, lane, state, this::findReplicatedDots).start();
-        }
-    }
-
-    private void findReplicatedDots(boolean includesRegisters) {
-        node.findReplicatedDots(new LaneResults<>(node, lane, reports -> beginStep(reports, includesRegisters)));
+        node.findReplicatedDots(new LaneResults<>(node, lane, reports -> beginStep(reports, state)));
     }
 
     /** The files stay until the rebuild has ended, unless the rebuild needs their space. An absent member may be damaged. */
@@ -151,16 +184,29 @@ final class DamagedFileCleanup {
                 && survey.arePeersIntact();
     }
 
-    private void beginStep(List<Map<ReplicaId, DotSet>> reports, boolean includesRegisters) {
+    private void beginStep(List<Map<ReplicaId, DotSet>> reports, ClusterState queried) {
         Map<ReplicaId, DotSet> dots = new TreeMap<>();
         reports.forEach(dots::putAll);
+        isPassComplete &=
+                dots.size() == queried.buckets().size() * queried.ring().partitions();
+        Set<ReplicaId> unread = wasStable ? Set.of() : unreadReplicas(queried);
+        unread.forEach(dots::remove);
+        boolean includesRegisters = unread.stream()
+                .noneMatch(replica ->
+                        queried.bucket(replica.bucket()).orElseThrow().options().linearizable());
         ReplicatedWrites writes = new ReplicatedWrites(
                 node.state().orElseThrow(), dots, databases.element().lastRetirement(), includesRegisters);
         List<Path> candidates = List.copyOf(files);
         threads.newThread(() -> examine(candidates, writes)).start();
     }
 
-    /** Runs off the lane. */
+    private Set<ReplicaId> unreadReplicas(ClusterState state) {
+        Set<ReplicaId> replicas = ReplicaReadCheck.replicasToRead(state);
+        replicas.removeAll(readable);
+        return replicas;
+    }
+
+    /** Runs off the lane. A file that cannot be examined does not hold up the others, whose space its copy may need. */
     private void examine(List<Path> candidates, ReplicatedWrites writes) {
         long startedAt = lane.nanoTime();
         List<FileVerdict> verdicts = new ArrayList<>();
@@ -171,6 +217,7 @@ final class DamagedFileCleanup {
             } catch (IOException | RuntimeException e) {
                 LOG.warn("{} cannot be examined, so it is kept for now: {}", file, e.toString());
                 verdicts.add(FileVerdict.NEEDED);
+                isPassComplete = false;
             }
             if (isStopped || lane.nanoTime() - startedAt >= STEP_NANOS) {
                 break;
@@ -191,6 +238,7 @@ final class DamagedFileCleanup {
             endDatabase(databases.remove().path());
         }
         if (databases.isEmpty()) {
+            completePasses += isPassComplete ? 1 : 0;
             nextPassAt = lane.nanoTime() + (POLL_NANOS << Math.min(++passes, MAX_PAUSE_DOUBLINGS));
         }
         poll();

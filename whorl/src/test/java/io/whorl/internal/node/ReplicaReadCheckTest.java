@@ -2,13 +2,16 @@ package io.whorl.internal.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.Registers;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.StoredWrites;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.NodeMemory;
@@ -18,14 +21,16 @@ import io.whorl.internal.lane.LaneGroup;
 import io.whorl.storage.HeapStorageEngine;
 import io.whorl.support.Waits;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class RegisterReadCheckTest {
+class ReplicaReadCheckTest {
     private final StorageEngine engine = new HeapStorageEngine();
     private LaneGroup lanes;
     private EmbeddedNode node;
@@ -62,8 +67,8 @@ class RegisterReadCheckTest {
     }
 
     @Test
-    void intact_registers_of_every_kind_pass() throws Exception {
-        assertThat(check()).isTrue();
+    void intact_values_and_registers_of_every_kind_pass() throws Exception {
+        assertThat(unreadBuckets()).isEmpty();
     }
 
     @Test
@@ -78,14 +83,38 @@ class RegisterReadCheckTest {
         damage.put(Space.META, lastRegister, new byte[] {1, 2, 3});
         engine.apply(damage);
 
-        assertThat(check()).isFalse();
+        assertThat(unreadBuckets()).isNotEmpty().doesNotContain("carts");
     }
 
-    private boolean check() throws Exception {
-        CompletableFuture<Boolean> result = new CompletableFuture<>();
-        RegisterReadCheck check = new RegisterReadCheck(
-                node.protocol(), lanes.cluster(), node.protocol().state().orElseThrow(), result::complete);
-        lanes.cluster().execute(check::start);
-        return result.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
+    @Test
+    void a_damaged_value_on_a_later_page_of_the_sole_reader_fails_only_its_bucket() throws Exception {
+        Bucket<String, String> carts = node.bucket("carts", Codec.utf8(), Codec.utf8());
+        for (int key = 0; key < 5_000; key++) {
+            carts.put("k" + key, "a value");
+        }
+        assertThat(unreadBuckets()).isEmpty();
+        byte[] key = null;
+        byte[] value = null;
+        try (StorageEngine.Cursor cursor = engine.scan(Space.RECORDS, new byte[0], new byte[] {-1})) {
+            while (cursor.next()) {
+                key = cursor.key();
+                value = cursor.value().clone();
+            }
+        }
+        value[value.length - 6] ^= 1;
+        engine.apply(new WriteBatch().put(Space.RECORDS, key, value));
+
+        assertThat(unreadBuckets()).containsOnly("carts");
+    }
+
+    private List<String> unreadBuckets() throws Exception {
+        ClusterState state = node.protocol().state().orElseThrow();
+        CompletableFuture<Set<ReplicaId>> result = new CompletableFuture<>();
+        lanes.cluster().execute(new ReplicaReadCheck(node.protocol(), lanes.cluster(), state, result::complete)::start);
+        Set<ReplicaId> unread = ReplicaReadCheck.replicasToRead(state);
+        unread.removeAll(result.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS));
+        return unread.stream()
+                .map(replica -> state.bucket(replica.bucket()).orElseThrow().name())
+                .toList();
     }
 }

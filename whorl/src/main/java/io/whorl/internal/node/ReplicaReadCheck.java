@@ -1,0 +1,113 @@
+package io.whorl.internal.node;
+
+import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
+import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import io.whorl.core.register.RegisterPage;
+import io.whorl.core.register.RegisterRange;
+import io.whorl.core.request.Gateway;
+import io.whorl.core.request.KeyRequest;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.state.ClusterState;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Scans all registers, and the values of which only one node has a complete replica. The members' reports cannot show that
+ * these are readable, because a member notices damage only when it reads the data. An instance runs once, on the cluster lane.
+ */
+final class ReplicaReadCheck {
+    /** Registers are read from a majority regardless of this quorum. */
+    private static final CoordinatorOptions OPTIONS = CoordinatorOptions.of(1, 10_000_000_000L);
+
+    private static final int KEYS_PER_PAGE = 256;
+    private static final byte[] NO_KEY = {};
+
+    private final Gateway gateway;
+    private final Lane lane;
+    private final ClusterState state;
+    private final Deque<ReplicaId> pending;
+    private final Set<ReplicaId> readable = new TreeSet<>();
+    private final Consumer<Set<ReplicaId>> onChecked;
+
+    /** @param onChecked receives the replicas that were read to their end */
+    ReplicaReadCheck(Gateway gateway, Lane lane, ClusterState state, Consumer<Set<ReplicaId>> onChecked) {
+        this.gateway = gateway;
+        this.lane = lane;
+        this.state = state;
+        this.pending = new ArrayDeque<>(replicasToRead(state));
+        this.onChecked = onChecked;
+    }
+
+    /** Returns a new set of the replicas that need the check. A bounded bucket may lose any value, so it needs none. */
+    static Set<ReplicaId> replicasToRead(ClusterState state) {
+        Set<ReplicaId> replicas = new TreeSet<>();
+        for (BucketDefinition bucket : state.buckets()) {
+            for (int partition = 0; partition < state.ring().partitions(); partition++) {
+                boolean hasSoleReader = state.slots(bucket, partition).readers().size() == 1;
+                if (bucket.options().linearizable()
+                        || (hasSoleReader && bucket.options().maxBytes().isEmpty())) {
+                    replicas.add(new ReplicaId(bucket.number(), partition));
+                }
+            }
+        }
+        return replicas;
+    }
+
+    void start() {
+        readAfter(NO_KEY);
+    }
+
+    private void readAfter(byte[] key) {
+        if (pending.isEmpty()) {
+            onChecked.accept(readable);
+            return;
+        }
+        BucketDefinition bucket = state.bucket(pending.element().bucket()).orElseThrow();
+        int partition = pending.element().partition();
+        if (bucket.options().linearizable()) {
+            RegisterRange range = new RegisterRange(NO_KEY, key, KEYS_PER_PAGE, true);
+            read(bucket, new KeyRequest.RegisterScanRequest(partition, range), RegisterPage::upTo);
+        } else {
+            byte[] from = key.length == 0 ? key : Arrays.copyOf(key, key.length + 1);
+            ScanRange range = new ScanRange(from, null, KEYS_PER_PAGE, true);
+            read(bucket, new KeyRequest.ScanRequest(partition, range), ScanResult::upTo);
+        }
+    }
+
+    private <P> void read(BucketDefinition bucket, KeyRequest<P> request, Function<P, byte[]> lastKey) {
+        gateway.submit(bucket, request, OPTIONS, new Callback<>() {
+            @Override
+            public void onSuccess(P page) {
+                lane.schedule(0, () -> onPage(lastKey.apply(page)));
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                lane.schedule(0, () -> skip(bucket));
+            }
+        });
+    }
+
+    private void onPage(byte[] lastKey) {
+        if (lastKey == null) {
+            readable.add(pending.remove());
+        }
+        readAfter(lastKey == null ? NO_KEY : lastKey);
+    }
+
+    /** Each further partition could cost another timeout. */
+    private void skip(BucketDefinition bucket) {
+        pending.removeIf(replica -> replica.bucket() == bucket.number());
+        readAfter(NO_KEY);
+    }
+}
