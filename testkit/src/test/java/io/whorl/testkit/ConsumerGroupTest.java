@@ -513,6 +513,31 @@ class ConsumerGroupTest {
     }
 
     @Test
+    void a_consumer_that_closes_while_it_takes_partitions_keeps_their_positions() {
+        run(() -> {
+            putAll("value");
+            Indexer first = startIndexer();
+            Indexer second = startIndexer();
+            second.subscription.awaitCurrent(LIMIT);
+            first.subscription.close();
+            first.awaitEnd();
+            // The second consumer's next write claims all partitions, and its response is still on the way.
+            long batches = storedBatches();
+            world.await("the claim is stored", () -> storedBatches() > batches);
+            second.subscription.close();
+            second.awaitEnd();
+
+            Indexer third = startIndexer();
+            third.subscription.awaitCurrent(LIMIT);
+            assertThat(third.events).isEmpty();
+        });
+    }
+
+    private long storedBatches() {
+        return cluster.node(0).metrics().counters().get("storage_batches");
+    }
+
+    @Test
     void a_handler_that_hangs_is_logged_once_with_its_key() {
         try (CapturedLog log = new CapturedLog()) {
             run(() -> {

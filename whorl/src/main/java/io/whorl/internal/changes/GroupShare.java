@@ -51,6 +51,7 @@ final class GroupShare<K, V> {
     private final AtomicLong requestedBarrier = new AtomicLong();
     private final AtomicLong reachedBarrier = new AtomicLong();
     private long markOfPositions;
+    private boolean hasStarted;
     private OptionalLong stoppedAt = OptionalLong.empty();
 
     /** True if the partitions were taken away during the lease, as when this machine's clock has stood still. */
@@ -81,6 +82,7 @@ final class GroupShare<K, V> {
     void start(GroupState group, boolean isFirst) {
         lease.putOff(BusyKeys.of(group, clusterMillis()));
         stream.startUnchecked(isFirst ? Optional.empty() : Optional.of(group.progress()));
+        hasStarted = true;
     }
 
     KeyEventStream<K, V> stream() {
@@ -171,10 +173,10 @@ final class GroupShare<K, V> {
         return group;
     }
 
-    /** Returns the positions to save. */
+    /** Returns the positions to save. A stream that has not started knows none, and must leave the stored ones alone. */
     List<FollowPosition> positions() {
         markOfPositions = stream.guard().mark();
-        return stream.handledPositions();
+        return hasStarted ? stream.handledPositions() : List.of();
     }
 
     /** Returns true if changes wait for the positions to be saved. */
