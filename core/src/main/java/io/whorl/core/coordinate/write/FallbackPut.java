@@ -84,7 +84,9 @@ final class FallbackPut implements LocalWrite {
 
     private Optional<Failure> checkAvailability() {
         WritePlan plan = replication.plan();
-        if (hintTargets(plan).isEmpty()) {
+        // A client can know a bucket before this node does. Its definition does not show the larger quorum of a resize.
+        if (hintTargets(plan).isEmpty()
+                || shard.state().bucket(params.bucket().number()).isEmpty()) {
             return Optional.of(RequestFailures.namingQuarantine(
                     shard, params, RequestFailures.unavailable(params, params.writeQuorum(shard), 0, SUBJECT)));
         }

@@ -77,6 +77,20 @@ class SloppyWriteTest {
     }
 
     @Test
+    void a_node_that_has_missed_the_creation_of_a_bucket_stores_no_hints_for_it() {
+        WorldNode behind = fallbacks.get(0);
+        world.isolate(behind);
+        world.run(30_000);
+        BucketDefinition unknown = replicaNodes
+                .get(0)
+                .bucket("new", BucketOptions.builder().writeQuorum(1).build());
+
+        assertThat(behind.put(unknown, "k", "v").failure)
+                .isNotNull()
+                .satisfies(failure -> assertThat(failure.outcome()).isEqualTo(Outcome.NOT_APPLIED));
+    }
+
+    @Test
     void a_hint_is_stored_even_if_the_quorum_is_reached_without_it() {
         replicaNodes.get(1).kill();
         world.run(10);
