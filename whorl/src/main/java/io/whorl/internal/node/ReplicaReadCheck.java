@@ -11,6 +11,7 @@ import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
 import java.util.ArrayDeque;
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Scans all registers, and the values of which only one node has a complete replica. The members' reports cannot show that
+ * Scans all registers, and the values of the partitions that are not rebuilt yet or have one replica. The members' reports cannot show that
  * these are readable, because a member notices damage only when it reads the data. An instance runs once, on the cluster lane.
  */
 final class ReplicaReadCheck {
@@ -53,9 +54,10 @@ final class ReplicaReadCheck {
         Set<ReplicaId> replicas = new TreeSet<>();
         for (BucketDefinition bucket : state.buckets()) {
             for (int partition = 0; partition < state.ring().partitions(); partition++) {
-                boolean hasSoleReader = state.slots(bucket, partition).readers().size() == 1;
+                ReplicaSlots slots = state.slots(bucket, partition);
+                boolean hasFewCopies = slots.readers().size() < Math.max(2, slots.count());
                 if (bucket.options().linearizable()
-                        || (hasSoleReader && bucket.options().maxBytes().isEmpty())) {
+                        || (hasFewCopies && bucket.options().maxBytes().isEmpty())) {
                     replicas.add(new ReplicaId(bucket.number(), partition));
                 }
             }
