@@ -115,8 +115,12 @@ public final class NarrowLinkScenario implements Scenario {
     }
 
     private void load() {
+        load(0, keys);
+    }
+
+    private void load(int firstKey, int endKey) {
         Bucket<String, byte[]> photos = photos(cluster.node(0));
-        for (int i = 0; i < keys; i++) {
+        for (int i = firstKey; i < endKey; i++) {
             photos.put("key-" + i, new byte[valueBytes]);
             world.count(true);
         }
@@ -202,7 +206,9 @@ public final class NarrowLinkScenario implements Scenario {
         });
         if (work == BackgroundWork.CHANGES) {
             world.sleep(Duration.ofSeconds(3));
-            world.spawn("writer", this::load);
+            // Among distant nodes, one writer alone would need longer than the link's time limit.
+            world.spawn("first writer", () -> load(0, keys / 2));
+            world.spawn("second writer", () -> load(keys / 2, keys));
         }
         check(link, work, TOTAL_BYTES, client, () -> received.size() == keys);
     }
