@@ -6,6 +6,7 @@ import io.whorl.api.OverloadedException;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.LivenessMessage.PeerStatus;
 import io.whorl.core.node.NodeMonitor;
 import io.whorl.core.ring.BucketDefinition;
@@ -186,6 +187,7 @@ public final class ClusterAdmin {
                 .isEmpty()) {
             return;
         }
+        awaitNewsOfStop(lost);
         if (node.isReachable(lost)) {
             throw new ChangeRefusedException("member " + state.describe(lost)
                     + " responds, so it is not lost: use leave() on it, or stop it first to remove it without"
@@ -195,6 +197,16 @@ public final class ClusterAdmin {
             throw new ChangeRefusedException("member " + state.describe(lost)
                     + " is not suspected yet, or responds to other members, so it is not lost for certain: if it has"
                     + " just stopped, try again in a few seconds");
+        }
+    }
+
+    /** A caller may have closed the member a moment ago, and this node may not have noticed yet. */
+    private void awaitNewsOfStop(NodeId member) {
+        long deadline = requests.platform().nanoTime() + PeerMonitor.MAX_CHECK_NANOS;
+        while ((node.isReachable(member) || isConsideredAlive(member))
+                && deadline - requests.platform().nanoTime() > 0
+                && !Thread.currentThread().isInterrupted()) {
+            requests.platform().parkNanos(this, PeerMonitor.TICK_NANOS);
         }
     }
 
