@@ -27,15 +27,18 @@ final class FoldHistory {
             return false;
         }
         Record before = StoredLayout.record(host.disk().originalRecord(StoredLayout.recordKey(replica.id, key)));
-        Record after = History.recordAfter(host, replica, key, batch);
+        Record after = WriteAttribution.recordAfter(host, replica, key, batch);
         List<Sibling> pair = after.siblings().stream()
                 .filter(sibling -> Subtotal.isOfFold(sibling) && !before.has(sibling.dot()))
                 .filter(sibling -> sibling.dot().actor().equals(dot.actor()))
                 .toList();
         for (Sibling added : pair) {
             if (added.dot().equals(dot) && Subtotal.total(pair) == 0) {
-                history.requireValue(
-                        host, history.onOwnWrite(host, replica, dot, key, added.value(), new BitSet()), batch);
+                history.writes()
+                        .requireValue(
+                                host,
+                                history.writes().onOwnWrite(host, replica, dot, key, added.value(), new BitSet()),
+                                batch);
                 return true;
             }
         }
@@ -49,7 +52,7 @@ final class FoldHistory {
             return false;
         }
         BitSet seen = replica.key(key).withPredecessors(event -> before.has(event.dot) && !after.has(event.dot));
-        history.onOwnWrite(host, replica, dot, key, null, seen).isFold = true;
+        history.writes().onOwnWrite(host, replica, dot, key, null, seen).isFold = true;
         return true;
     }
 }

@@ -98,7 +98,7 @@ public final class HintHistory {
             // One of the host's own dots that returns from another fallback node is not a new event.
             if (isOwnDot && (keyed == null || history.isPendingWrite(hint.key()))) {
                 DotSet covered = coveredByHints(host, hint);
-                history.onWriteCreated(host, replica, dot, hint.key(), covered, batch);
+                history.writes().onWriteCreated(host, replica, dot, hint.key(), covered, batch);
                 history.probes().hit(Probe.FALLBACK_COORDINATED);
                 history.probes().hitIf(Probe.FALLBACK_SAW_ITS_HINTS, !covered.isEmpty());
             } else if (keyed == null || !Arrays.equals(keyed.key().key, hint.key())) {

@@ -1,9 +1,6 @@
 package io.whorl.testkit.simulation.checks;
 
 import io.whorl.api.BucketOptions;
-import io.whorl.api.Conflicts;
-import io.whorl.api.Outcome;
-import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.ring.EffectiveQuorums;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
@@ -21,7 +18,6 @@ import io.whorl.core.version.Sibling;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.checks.ClientRequest.ClientRequestType;
 import io.whorl.testkit.simulation.checks.StoredLayout.StoredRecoveryPhase;
-import io.whorl.testkit.simulation.checks.StoredLayout.StoredRetirement;
 import io.whorl.testkit.simulation.world.HostObserver;
 import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.Kernel;
@@ -30,11 +26,9 @@ import io.whorl.testkit.simulation.world.ProbeCounters;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.ViolationLog;
 import java.util.Arrays;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -60,8 +54,8 @@ public final class History implements HostObserver {
     private final HintHistory hints = new HintHistory(this);
     private final LossTracker losses = new LossTracker(this);
     private final ExpirationCheck expirationCheck = new ExpirationCheck(this);
-    private final FoldHistory folds = new FoldHistory(this);
-    private long sweepCount;
+    private final WriteAttribution writes = new WriteAttribution(this);
+    private final RetirementCheck retirements = new RetirementCheck(this);
     private RetiredIncarnations retired = RetiredIncarnations.none();
     private final DepartureCheck departures = new DepartureCheck(this);
 
@@ -125,7 +119,11 @@ public final class History implements HostObserver {
 
     /** Returns the number of deletes that replicas have created themselves, to sweep or evict records. */
     public long sweepCount() {
-        return sweepCount;
+        return writes.sweepCount();
+    }
+
+    WriteAttribution writes() {
+        return writes;
     }
 
     long now() {
@@ -239,7 +237,7 @@ public final class History implements HostObserver {
             if (change instanceof WriteBatch.PutEntry put
                     && put.space() == Space.META
                     && StoredLayout.isRetirementKey(put.key())
-                    && onRetirementApplied(host, put)) {
+                    && retirements.onRetirementApplied(host, put)) {
                 replicaCheck(checks, host, StoredLayout.replicaOfRetirementKey(put.key()))
                         .addAllKeys();
             }
@@ -331,7 +329,7 @@ public final class History implements HostObserver {
             Record completed = new StoredRanges(host.disk(), replica).complete(key, StoredLayout.record(before));
             DotSet held =
                     replica.exact(completed).fill(replica.seenBy(host.index())).history();
-            onWriteCreated(host, replica, dot, key, held, batch);
+            writes.onWriteCreated(host, replica, dot, key, held, batch);
         } else if (keyed == null) {
             violations.add(
                     Checker.REUSED_DOT,
@@ -357,94 +355,6 @@ public final class History implements HostObserver {
     }
 
     /**
-     * Records that a coordinator has created a write event. The event has seen either the client's context, or
-     * everything that the coordinator held at that moment.
-     *
-     * @param held the dots that the coordinator's filled record, or its hints, covered for the key
-     */
-    void onWriteCreated(
-            SimulatedHost host, ReplicaHistory replica, Dot dot, byte[] key, DotSet held, WriteBatch batch) {
-        ReplicaHistory.KeyedEvent keyed = replica.event(dot);
-        if (keyed != null) {
-            violations.add(
-                    Checker.REUSED_DOT,
-                    host + " creates dot " + dot + " of replica " + replica.id + " again; it already identifies "
-                            + keyed.event());
-            return;
-        }
-        if (isBounded(replica.id) && recordWith(dot, batch).isEmpty()) {
-            onSweep(host, replica, dot, key, held);
-            probes().hit(Probe.EVICTED);
-            return;
-        }
-        if (folds.onWriteCreated(host, replica, dot, key, batch)) {
-            return;
-        }
-        ClientRequest request = causeForKey(key);
-        boolean requested = request != null
-                && Arrays.equals(request.key, key)
-                && (request.events.isEmpty() || isSecondStep(host, request, dot));
-        // The timer of a sweep inherits the cause of the request that has started it, even a read or a put that failed.
-        boolean writesNothing = requested
-                && (request.kind == ClientRequestType.GET
-                        || request.kind == ClientRequestType.PUT
-                                && request.ended
-                                && request.outcome == Outcome.NOT_APPLIED);
-        if ((!requested || writesNothing)
-                && expirationCheck.maySweep(replica.key(key), held)
-                && recordWith(dot, batch).isEmpty()) {
-            onSweep(host, replica, dot, key, held);
-            return;
-        }
-        if (request == null || !Arrays.equals(request.key, key) || request.bucket.number() != replica.id.bucket()) {
-            violations.add(
-                    Checker.REUSED_DOT,
-                    host + " created dot " + dot + " for key " + ReplicaHistory.text(key)
-                            + ", which no client asked for; cause: " + request);
-            return;
-        }
-        boolean second = isSecondStep(host, request, dot);
-        if (second && (request.batch.isEmpty() || recordWith(dot, batch).isEmpty())) {
-            onRemoval(host, replica, request, dot, held, batch);
-            return;
-        }
-        boolean replacesAll = request.context == null
-                || (request.bucket.options().conflicts() == Conflicts.LAST_WRITE_WINS && !request.touches);
-        KeyHistory history = replica.key(key);
-        DotSet clientContext = request.context;
-        if (request.untrusted) {
-            DotSet knownDots = dot.actor().role() == ActorRole.REPLICA ? held.join(replica.seenBy(host.index())) : held;
-            clientContext = AcceptedContext.of(clientContext, replica, key, dot, knownDots, batch);
-        }
-        BitSet seen = history.eventsIn(replacesAll ? held : clientContext);
-        if (replacesAll && clientContext != null) {
-            seen.or(history.eventsIn(clientContext));
-        }
-        if (request.adds()) {
-            Record newRecord = replica.exact(recordWith(dot, batch).orElse(Record.empty()));
-            DotSet seenSet = dot.actor().role() == ActorRole.REPLICA ? replica.seenBy(host.index()) : DotSet.empty();
-            seen = history.eventsIn(newRecord.fill(seenSet).history().minus(newRecord.siblingDots()));
-        }
-        if (second) {
-            seen.or(history.eventsIn(
-                    replica.exact(recordAfter(host, replica, key, batch).context())));
-        }
-        WriteEvent event = new WriteEvent(history.events.size(), dot, request, seen, hosts().size());
-        event.markHeld(host.index(), host.disk().applied() + 1);
-        replica.add(event, history);
-        request.events.add(event);
-        request.replica = replica;
-        if (request.events.size() > 1 && !second) {
-            violations.add(Checker.FALSE_OUTCOME, request + " was executed twice: " + request.events);
-        }
-        if (request.ended && request.outcome == Outcome.NOT_APPLIED) {
-            violations.add(
-                    Checker.FALSE_OUTCOME, request + " was reported as not applied, but is executed later as " + dot);
-        }
-        requireValue(host, event, batch);
-    }
-
-    /**
      * Returns the request that caused the current kernel event. For a batch, returns the batch's write of the given
      * key.
      */
@@ -460,130 +370,9 @@ public final class History implements HostObserver {
         return cause;
     }
 
-    /** Returns the record that the host stores for the key after the batch is applied. */
-    static Record recordAfter(SimulatedHost host, ReplicaHistory replica, byte[] key, WriteBatch batch) {
-        byte[] stored = StoredLayout.recordKey(replica.id, key);
-        Record[] after = {StoredLayout.record(host.disk().originalRecord(stored))};
-        for (BatchOperation change : batch.changes()) {
-            ReplicaCheck.visitRecordChange(
-                    change, (changed, record) -> after[0] = Arrays.equals(changed, stored) ? record : after[0]);
-        }
-        return after[0];
-    }
-
-    private boolean isBounded(ReplicaId id) {
-        return epochs.optionsOf(id.bucket()).stream()
-                .anyMatch(options -> options.maxBytes().isPresent());
-    }
-
-    /** Records the delete with which a replica evicts a record, or sweeps one that has expired as a whole. */
-    private void onSweep(SimulatedHost host, ReplicaHistory replica, Dot dot, byte[] key, DotSet held) {
-        onOwnWrite(host, replica, dot, key, null, replica.key(key).eventsIn(held));
-        sweepCount++;
-    }
-
-    /** Records a write that no client has asked for. Its value is null if it is a delete. */
-    WriteEvent onOwnWrite(SimulatedHost host, ReplicaHistory replica, Dot dot, byte[] key, byte[] value, BitSet seen) {
-        KeyHistory history = replica.key(key);
-        ClientRequest request = new ClientRequest(
-                0,
-                value == null ? ClientRequestType.DELETE : ClientRequestType.PUT,
-                host,
-                history.events.get(0).request.bucket,
-                key,
-                value,
-                null,
-                CoordinatorOptions.of(0, 0),
-                kernel.now());
-        WriteEvent event = new WriteEvent(history.events.size(), dot, request, seen, hosts().size());
-        event.markHeld(host.index(), host.disk().applied() + 1);
-        replica.add(event, history);
-        request.events.add(event);
-        request.replica = replica;
-        request.outcome = Outcome.UNKNOWN;
-        return event;
-    }
-
-    /**
-     * Returns true if the dot belongs to a later step of a write. That is the second step of a write without a context,
-     * after a replica has reported concurrent siblings, or the step that follows a replica's report about a touch, a
-     * removal or the result of an update.
-     */
-    private static boolean isSecondStep(SimulatedHost host, ClientRequest request, Dot dot) {
-        boolean afterSiblingReport = request.events.size() == 1 && request.context == null && request.siblingsReported;
-        return (afterSiblingReport || request.recordReported || request.updateReported)
-                && request.events.get(0).dot.actor().incarnation()
-                        == dot.actor().incarnation()
-                && host.incarnation() == dot.actor().incarnation();
-    }
-
-    /**
-     * Records a removal, with which a coordinator deletes the concurrent siblings that other replicas reported. The
-     * batch shows only the siblings that the coordinator removes from its own record or adds to its context.
-     * {@link SiblingReportTracker} adds the rest when the coordinator sends the removal, which is before any other node
-     * has it.
-     */
-    private void onRemoval(
-            SimulatedHost host, ReplicaHistory replica, ClientRequest request, Dot dot, DotSet held, WriteBatch batch) {
-        KeyHistory key = replica.key(request.key);
-        byte[] stored = StoredLayout.recordKey(replica.id, request.key);
-        Record before = StoredLayout.record(host.disk().originalRecord(stored));
-        Record after = recordAfter(host, replica, request.key, batch);
-        BitSet seen = key.eventsIn(before.siblingDots().minus(after.siblingDots()));
-        seen.or(key.eventsIn(replica.exact(after.context()).minus(held)));
-        WriteEvent event = new WriteEvent(key.events.size(), dot, request, seen, hosts().size());
-        event.markHeld(host.index(), host.disk().applied() + 1);
-        request.events.add(event);
-        event.isRemovalOfBatch = !request.batch.isEmpty();
-        replica.add(event, key);
-        event.isInBackground = request.updateReported && request.acknowledged;
-        probes().hit(Probe.CONCURRENT_SIBLINGS_REMOVED);
-        if (after.has(dot)) {
-            violations.add(Checker.INVENTED_VALUE, host + " stores a value with the removal " + event);
-        }
-    }
-
     /** Returns the client request that caused the current kernel event, or null. */
     ClientRequest cause() {
         return requests.get(kernel.cause());
-    }
-
-    /** Checks that the batch that creates a put's dot also stores its value, in a record or in a hint. */
-    void requireValue(SimulatedHost host, WriteEvent event, WriteBatch batch) {
-        if (event.isDelete()) {
-            return;
-        }
-        Optional<Record> record = recordWith(event.dot, batch);
-        if (record.isEmpty()) {
-            violations.add(
-                    Checker.LOST_WRITE, host + " created " + event + " without storing its value in the same batch");
-            return;
-        }
-        for (Sibling sibling : record.get().siblings()) {
-            if (sibling.dot().equals(event.dot)) {
-                event.timestamp = sibling.timestamp();
-                event.expiry = sibling.expiry();
-                event.oldestEpoch = event.expiry == 0 ? 0 : expirationCheck.oldestKnownEpoch();
-                event.value = event.request.adds() ? sibling.value() : event.value;
-            }
-        }
-    }
-
-    /** Returns the batch's record, of a replica or of a hint, that has a value with the given dot. */
-    private static Optional<Record> recordWith(Dot dot, WriteBatch batch) {
-        for (BatchOperation change : batch.changes()) {
-            if (change instanceof WriteBatch.PutEntry put) {
-                Record record = put.space() == Space.RECORDS
-                        ? StoredLayout.record(put.value())
-                        : put.space() == Space.HINTS
-                                ? StoredLayout.hint(put.key(), put.value()).record()
-                                : Record.empty();
-                if (record.has(dot)) {
-                    return Optional.of(record);
-                }
-            }
-        }
-        return Optional.empty();
     }
 
     /** Records a checkpoint of a seen-set. Returns true if the seen-set grew. */
@@ -613,64 +402,6 @@ public final class History implements HostObserver {
                         retired = table;
                         probes().hit(Probe.ACTORS_RETIRED);
                     });
-        }
-    }
-
-    /**
-     * Records that a host has applied an actor retirement, and thereby claims to have all writes of the retired actors.
-     * The first host to do so must have reported for the retirement, as must all hosts that apply it on their own. The
-     * other hosts receive it from one of those.
-     *
-     * @return true if the host's seen-set grew
-     */
-    private boolean onRetirementApplied(SimulatedHost host, WriteBatch.PutEntry put) {
-        ReplicaHistory replica = replica(StoredLayout.replicaOfRetirementKey(put.key()));
-        StoredRetirement before = StoredLayout.retirement(host.disk().get(Space.META, put.key()));
-        StoredRetirement after = StoredLayout.retirement(put.value());
-        if (after.applied() <= before.applied()) {
-            return false;
-        }
-        DotSet seen = replica.seenBy(host.index());
-        DotSet retiredDots = replica.onlyRetired(seen, after.applied());
-        boolean reported = after.reported() == after.applied();
-        probes().hit(reported ? Probe.RETIREMENT_APPLIED : Probe.RETIREMENT_STREAMED);
-        if (!replica.isRetirementRecorded(after.applied())) {
-            requireLostEverywhere(
-                    host, replica, replica.retiredDots(after.applied()).minus(retiredDots));
-            replica.recordRetirement(after.applied(), retiredDots);
-        } else if (reported && !retiredDots.equals(replica.retiredDots(after.applied()))) {
-            violations.add(
-                    Checker.DIVERGED,
-                    host + " applies actor retirement " + after.applied() + " to replica " + replica.id
-                            + " having seen " + retiredDots + " of the retired actors, but other hosts had seen "
-                            + replica.retiredDots(after.applied()));
-        }
-        DotSet newSeenSet = seen.join(replica.retiredDots(after.applied()));
-        for (Dot dot : newSeenSet.minus(seen).dots()) {
-            ReplicaHistory.KeyedEvent keyed = replica.event(dot);
-            if (keyed != null) {
-                keyed.event().markHeld(host.index(), host.disk().applied() + 1);
-            }
-        }
-        replica.setSeenBy(host.index(), newSeenSet);
-        return newSeenSet != seen;
-    }
-
-    /**
-     * Checks that dots which an earlier retirement covered, and this one does not, are lost on every host. A host that
-     * still had such a value would have it treated as deleted.
-     */
-    private void requireLostEverywhere(SimulatedHost retiringHost, ReplicaHistory replica, DotSet omitted) {
-        for (Dot dot : omitted.dots()) {
-            ReplicaHistory.KeyedEvent keyed = replica.event(dot);
-            for (SimulatedHost host : keyed == null ? List.<SimulatedHost>of() : hostRegistry.inService()) {
-                if (keyed.event().isHeldBy(host.index())) {
-                    reportViolation(
-                            Checker.DIVERGED,
-                            retiringHost + " retires actors of replica " + replica.id + " without " + keyed.event()
-                                    + ", which " + host + " has");
-                }
-            }
         }
     }
 
