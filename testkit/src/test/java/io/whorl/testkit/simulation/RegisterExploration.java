@@ -1,17 +1,13 @@
 package io.whorl.testkit.simulation;
 
-import io.whorl.api.Outcome;
+import static io.whorl.testkit.simulation.RegisterCallers.OLD_KEY;
+import static io.whorl.testkit.simulation.RegisterCallers.bytes;
+
 import io.whorl.core.bugs.PlantedBug;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
-import io.whorl.core.register.RegisterCommand;
-import io.whorl.core.register.RegisterPage;
-import io.whorl.core.register.RegisterRange;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.register.RegisterSlots;
 import io.whorl.core.register.RegisterSlots.RegisterSlot;
@@ -20,21 +16,15 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.store.StoredRegisters.StoredPromise;
 import io.whorl.testkit.simulation.checks.RegisterHistory;
-import io.whorl.testkit.simulation.checks.RegisterHistory.RecordedRegisterCall;
 import io.whorl.testkit.simulation.checks.RegisterHistory.RegisterCallType;
-import io.whorl.testkit.simulation.checks.RegisterScanHistory;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A small simulation of the registers of one partition on seven nodes. Messages are lost, duplicated, delayed and
@@ -45,11 +35,6 @@ import java.util.stream.Stream;
 final class RegisterExploration {
     static final ReplicaId PARTITION = new ReplicaId(1, 0);
     private static final int NODES = 7;
-    private static final int KEYS = 2;
-    /** The key of a register that is read occasionally, and may have been changed before the run began. */
-    private static final int OLD_KEY = -1;
-    /** Every operation that starts after this time must succeed. */
-    private static final long HEALED_AT = 20 * Kernel.SECOND;
 
     private static final long RUN_ENDS_AT = 24 * Kernel.SECOND;
     private static final long FAULTS_END_AT = 15 * Kernel.SECOND;
@@ -58,15 +43,13 @@ final class RegisterExploration {
     final SplitMixRandom random;
     final Kernel kernel;
     final PlantedBug bug;
+    final RegisterCallers callers;
     final List<RegisterSlots> states = new ArrayList<>();
-    final Map<Integer, RegisterHistory> histories = new LinkedHashMap<>();
-    private final Map<RegisterHistory, RegisterHistory.Linearizability> verdicts = new LinkedHashMap<>();
     private final Map<NodeId, RegisterNode> nodes = new LinkedHashMap<>();
     private final TreeSet<NodeId> isolated = new TreeSet<>();
     /** The isolated nodes as the nodes currently perceive them; lags behind {@link #isolated}. */
     private final TreeSet<NodeId> perceivedIsolated = new TreeSet<>();
 
-    private final Map<Integer, RegisterResult> lastResults = new LinkedHashMap<>();
     private final double lossProbability;
     private final double delayProbability;
     private final long maxSyncNanos;
@@ -81,12 +64,6 @@ final class RegisterExploration {
     /** The maximum time until the nodes notice that a node is isolated, or is reachable again. */
     private final long maxDetectionNanos;
 
-    final Map<String, Integer> failures = new java.util.TreeMap<>();
-    /** The operations that failed although all faults had healed. */
-    final List<String> failuresAfterHealing = new ArrayList<>();
-
-    private final RegisterAgeCheck ages = new RegisterAgeCheck();
-
     /** The replica node that cannot reach the other replicas, but can reach all other nodes; null if there is none. */
     private NodeId severed;
 
@@ -95,12 +72,12 @@ final class RegisterExploration {
 
     private long lastNodeId;
     private long lastIncarnation;
-    private long lastOperationId;
 
     RegisterExploration(long seed, PlantedBug bug) {
         this.bug = bug;
         this.random = new SplitMixRandom(seed);
         this.kernel = new Kernel(random.fork("kernel"));
+        this.callers = new RegisterCallers(this);
         lossProbability = random.pick(List.of(0.0, 0.05, 0.25));
         delayProbability = random.pick(List.of(0.0, 0.05, 0.3));
         maxSyncNanos = random.pick(List.of(Kernel.MILLI, 20 * Kernel.MILLI, 60 * Kernel.MILLI));
@@ -121,9 +98,6 @@ final class RegisterExploration {
                 .forEach(node -> slotList.add(new RegisterSlot(SlotStatus.COMPLETE, List.of(node))));
         publishSlots(slotList);
         nodes.values().forEach(node -> node.learn(0));
-        for (int key = OLD_KEY; key < KEYS; key++) {
-            histories.put(key, new RegisterHistory());
-        }
         if (count == 3) {
             random.pick(List.<Runnable>of(
                             () -> {},
@@ -170,8 +144,8 @@ final class RegisterExploration {
                     round,
                     replicaNodes.get(round == 1 ? 0 : 2).value());
             NodeId reached = replicaNodes.get(round);
-            long id = ++lastOperationId;
-            histories.get(0).call(RegisterCallType.PUT_IF_ABSENT, id, 0, kernel.now());
+            long id = callers.nextOperationId();
+            callers.histories.get(0).call(RegisterCallType.PUT_IF_ABSENT, id, 0, kernel.now());
             for (NodeId replicaNode : new TreeSet<>(List.of(replicaNodes.get(0), reached))) {
                 boolean stores = replicaNode.equals(reached);
                 nodes.get(replicaNode)
@@ -190,14 +164,14 @@ final class RegisterExploration {
     private void startAfterLostMessage() {
         NodeId lacking = random.pick(List.copyOf(newestSlots().replicaNodes()));
         Term term = new Term(newestSlots().slotsEpoch(), 1, lacking.value());
-        long first = ++lastOperationId;
-        long second = ++lastOperationId;
+        long first = callers.nextOperationId();
+        long second = callers.nextOperationId();
         boolean removes = random.chance(0.5);
-        RegisterHistory history = histories.get(OLD_KEY);
+        RegisterHistory history = callers.histories.get(OLD_KEY);
         history.call(RegisterCallType.PUT_IF_ABSENT, first, 0, 0).applied(1, 1);
         history.call(removes ? RegisterCallType.REMOVE : RegisterCallType.REPLACE, second, 1, 2)
                 .applied(3, 2);
-        lastResults.put(OLD_KEY, new RegisterResult(true, 2, removes ? null : bytes(second)));
+        callers.lastResults.put(OLD_KEY, new RegisterResult(true, 2, removes ? null : bytes(second)));
         for (NodeId replicaNode : newestSlots().replicaNodes()) {
             boolean old = replicaNode.equals(lacking);
             byte[] value = old ? bytes(first) : removes ? null : bytes(second);
@@ -222,10 +196,10 @@ final class RegisterExploration {
         int slotIndex = random.below(slotList.size());
         NodeId formerOwner = slotList.get(slotIndex).owners().get(0);
         NodeId currentOwner = pickSpareNode();
-        long id = ++lastOperationId;
-        RegisterHistory history = histories.get(OLD_KEY);
+        long id = callers.nextOperationId();
+        RegisterHistory history = callers.histories.get(OLD_KEY);
         history.call(RegisterCallType.PUT_IF_ABSENT, id, 0, 0).applied(1, 1);
-        history.call(RegisterCallType.REMOVE, ++lastOperationId, 1, 2).applied(3, 2);
+        history.call(RegisterCallType.REMOVE, callers.nextOperationId(), 1, 2).applied(3, 2);
         Term term = new Term(newestSlots().slotsEpoch(), 1, formerOwner.value());
         nodes.get(formerOwner)
                 .restartWith(
@@ -274,7 +248,7 @@ final class RegisterExploration {
         return states.get(states.size() - 1);
     }
 
-    private boolean faultsHaveEnded() {
+    boolean faultsHaveEnded() {
         return kernel.now() >= FAULTS_END_AT;
     }
 
@@ -337,15 +311,16 @@ final class RegisterExploration {
     // ---- running and faults
 
     void runWithCallers() {
-        scheduleRepeating(100 * Kernel.MILLI, this::callRandomOperation);
-        scheduleRepeating(5 * Kernel.SECOND, () -> startOperation(randomNode(), OLD_KEY, RegisterOperationType.GET));
+        scheduleRepeating(100 * Kernel.MILLI, callers::callRandomOperation);
+        scheduleRepeating(
+                5 * Kernel.SECOND, () -> callers.startOperation(randomNode(), OLD_KEY, RegisterOperationType.GET));
         kernel.at(WRITER_SEVERED_AT, this::severWriter);
         run();
     }
 
     /** Runs like {@link #runWithCallers}, and also scans the registers. */
     void runWithScans() {
-        scheduleRepeating(300 * Kernel.MILLI, this::scan);
+        scheduleRepeating(300 * Kernel.MILLI, callers::scan);
         runWithCallers();
     }
 
@@ -362,13 +337,7 @@ final class RegisterExploration {
         nodes.values().forEach(RegisterNode::resume);
         gossip(); // random gossip alone might never inform a new node of the slots
         kernel.runUntil(RUN_ENDS_AT);
-        histories.values().stream()
-                .flatMap(history -> history.operations().stream())
-                .filter(operation -> operation.isOpen()
-                        && operation.calledAt >= HEALED_AT
-                        && operation.calledAt < RUN_ENDS_AT - 2 * Kernel.SECOND)
-                .forEach(operation -> failuresAfterHealing.add(operation + ": no response"));
-        histories.values().forEach(history -> verdicts.put(history, history.check()));
+        callers.onRunEnded(RUN_ENDS_AT);
     }
 
     private void scheduleRepeating(long mean, Runnable task) {
@@ -380,8 +349,12 @@ final class RegisterExploration {
         }
     }
 
-    private RegisterNode randomNode() {
+    RegisterNode randomNode() {
         return random.pick(List.copyOf(nodes.values()));
+    }
+
+    boolean acceptsCalls(RegisterNode node) {
+        return !node.isPaused() && !node.self().equals(severed);
     }
 
     private void gossip() {
@@ -517,151 +490,5 @@ final class RegisterExploration {
                 beginSlotRemoval(slotList); // the replication factor is lowered by two
             }
         }
-    }
-
-    // ---- callers
-
-    private static byte[] bytes(long value) {
-        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
-    }
-
-    private void callRandomOperation() {
-        int newestKey = histories.size() + OLD_KEY - 1;
-        int key = newestKey - random.below(KEYS);
-        if (histories.get(key).isFull()) {
-            key = newestKey + 1;
-            histories.put(key, new RegisterHistory());
-        }
-        RegisterResult last = lastResults.getOrDefault(key, new RegisterResult(false, 0, null));
-        RegisterOperationType operationType = random.pick(
-                last.value() == null
-                        ? List.of(RegisterOperationType.GET, RegisterOperationType.PUT_IF_ABSENT)
-                        : List.of(
-                                RegisterOperationType.GET,
-                                RegisterOperationType.REPLACE,
-                                RegisterOperationType.REPLACE,
-                                RegisterOperationType.REMOVE,
-                                RegisterOperationType.REMOVE,
-                                RegisterOperationType.PUT_IF_ABSENT));
-        startOperation(randomNode(), key, operationType);
-    }
-
-    private void scan() {
-        RegisterNode node = randomNode();
-        if (node.isPaused() || node.self().equals(severed)) {
-            return;
-        }
-        byte[] none = new byte[0];
-        byte[] someKey = bytes(random.below(histories.size()));
-        RegisterRange range = new RegisterRange(
-                random.pick(List.of(none, none, none, new byte[1], someKey)),
-                random.pick(List.of(none, none, none, someKey)),
-                random.pick(List.of(1, 2, 1_000, 1_000)),
-                random.chance(0.5));
-        long startedAt = kernel.now();
-        RegisterScanHistory scan = new RegisterScanHistory(range);
-        histories.forEach((key, history) -> scan.watch(bytes(key), history, ++lastOperationId, startedAt));
-        node.registers().scan(PARTITION, range, startedAt + 4 * Kernel.SECOND, new Callback<>() {
-            @Override
-            public void onSuccess(RegisterPage page) {
-                scan.onPage(page, kernel.now());
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                scan.onFailure(kernel.now());
-                if (startedAt >= HEALED_AT) {
-                    failuresAfterHealing.add("the scan at " + startedAt + ": " + failure);
-                }
-            }
-        });
-    }
-
-    private void startOperation(RegisterNode node, int key, RegisterOperationType operationType) {
-        RegisterHistory history = histories.get(key);
-        if (history.isFull() || node.isPaused() || node.self().equals(severed)) {
-            return;
-        }
-        RegisterResult last = lastResults.getOrDefault(key, new RegisterResult(false, 0, null));
-        long expected = operationType == RegisterOperationType.PUT_IF_ABSENT ? node.highestVersion() : last.version();
-        RecordedRegisterCall operation = history.call(
-                RegisterCallType.valueOf(operationType.name()), ++lastOperationId, last.version(), kernel.now());
-        submit(node, key, operationType, expected, operation, false);
-    }
-
-    private void submit(
-            RegisterNode node,
-            int key,
-            RegisterOperationType operationType,
-            long expected,
-            RecordedRegisterCall operation,
-            boolean isRetry) {
-        byte[] value =
-                operationType == RegisterOperationType.PUT_IF_ABSENT || operationType == RegisterOperationType.REPLACE
-                        ? bytes(operation.id)
-                        : null;
-        long timeout = faultsHaveEnded() ? 4 * Kernel.SECOND : random.between(Kernel.SECOND / 5, 4 * Kernel.SECOND);
-        long deadline = kernel.now() + timeout;
-        RegisterCommand command = new RegisterCommand(
-                PARTITION, bytes(key), operationType, expected, operation.id, value, isRetry, deadline);
-        ages.onSent(operation.id, kernel.now());
-        node.registers().begin(command, new Callback<>() {
-            @Override
-            public void onSuccess(RegisterResult result) {
-                long returnedValue = result.value() == null
-                        ? 0
-                        : ByteBuffer.wrap(result.value()).getLong();
-                if (result.applied()) {
-                    operation.applied(kernel.now(), result.version());
-                } else {
-                    operation.unchanged(kernel.now(), returnedValue, result.version());
-                }
-                if (operationType == RegisterOperationType.GET) {
-                    ages.onRead(key, result, operation.calledAt);
-                }
-                if (result.value() != null) {
-                    ages.onAgeReported(key, result, returnedValue, kernel.now());
-                }
-                lastResults.put(key, result);
-                node.recordVersion(result.version());
-                if (result.applied()) {
-                    startOperation(randomNode(), key, RegisterOperationType.GET); // every node must now see the change
-                    startOperation(randomNode(), key, RegisterOperationType.GET);
-                }
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                boolean wasResent =
-                        failure.kind() == FailureType.REPLICAS_FAILED; // it was resent because the slots had changed
-                if (operation.calledAt >= HEALED_AT && !wasResent) {
-                    failuresAfterHealing.add(operation + ": " + failure);
-                }
-                if (failure.outcome() == Outcome.UNKNOWN
-                        && failure.kind() == FailureType.TIMED_OUT
-                        && random.chance(0.5)) {
-                    submit(randomNode(), key, operationType, expected, operation, true);
-                } else if (failure.outcome() == Outcome.NOT_APPLIED && !isRetry) {
-                    operation.failed(kernel.now());
-                    failures.merge(failure.kind() + " " + failure.outcome(), 1, Integer::sum);
-                } else {
-                    failures.merge(failure.kind() + " " + failure.outcome(), 1, Integer::sum);
-                }
-            }
-        });
-    }
-
-    /** Returns the number of registers whose linearizability check exceeded its step limit. */
-    int inconclusive() {
-        return Collections.frequency(verdicts.values(), RegisterHistory.Linearizability.INCONCLUSIVE);
-    }
-
-    /** Returns a description of all incorrect results, or an empty string if there are none. */
-    String violations() {
-        Stream<String> notLinearizable = histories.values().stream()
-                .filter(history -> verdicts.get(history) == RegisterHistory.Linearizability.NOT_LINEARIZABLE)
-                .map(history ->
-                        history.operations().stream().map(Object::toString).collect(Collectors.joining("\n")));
-        return Stream.concat(notLinearizable, ages.violations().stream()).collect(Collectors.joining("\n\n"));
     }
 }

@@ -31,12 +31,12 @@ class RegisterExplorationTest {
         for (; histories < HISTORIES; seed++) {
             RegisterExploration exploration = new RegisterExploration(seed, null);
             run(exploration, withScans);
-            assertThat(exploration.violations()).as("seed %d", seed).isEmpty();
-            assertThat(exploration.failuresAfterHealing)
+            assertThat(exploration.callers.violations()).as("seed %d", seed).isEmpty();
+            assertThat(exploration.callers.failuresAfterHealing)
                     .as("failures of seed %d after the faults had healed", seed)
                     .isEmpty();
-            histories += exploration.histories.size();
-            inconclusive += exploration.inconclusive();
+            histories += exploration.callers.histories.size();
+            inconclusive += exploration.callers.inconclusive();
         }
         System.out.printf("%d histories of %d seeds, %d inconclusive%n", histories, seed, inconclusive);
         assertThat(inconclusive)
@@ -104,8 +104,8 @@ class RegisterExplorationTest {
         boolean breaksAvailability =
                 PlantedBugCatalog.entries().get(bug).checkers().contains(Checker.UNAVAILABLE);
         return breaksAvailability
-                ? !exploration.failuresAfterHealing.isEmpty()
-                : !exploration.violations().isEmpty();
+                ? !exploration.callers.failuresAfterHealing.isEmpty()
+                : !exploration.callers.violations().isEmpty();
     }
 
     private static void run(RegisterExploration exploration, boolean withScans) {
