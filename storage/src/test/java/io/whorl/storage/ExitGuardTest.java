@@ -2,7 +2,7 @@ package io.whorl.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
+import io.whorl.support.JavaCommand;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -13,12 +13,8 @@ class ExitGuardTest {
 
     @Test
     void an_exit_waits_for_running_work_and_admits_no_further_work() throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Process process = new ProcessBuilder(
-                        java,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        getClass().getName())
+        Process process = new ProcessBuilder(JavaCommand.of(
+                        "-cp", System.getProperty("java.class.path"), getClass().getName()))
                 .redirectErrorStream(true)
                 .start();
         try {
