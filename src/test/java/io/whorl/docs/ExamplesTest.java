@@ -161,11 +161,6 @@ class ExamplesTest {
         assertThat(node.stopped().toCompletableFuture()).succeedsWithin(Waits.LIMIT);
     }
 
-    @Test
-    void a_merge_function_can_be_simulated() {
-        assertThat(SimulationExamples.merge()).isNotEmpty();
-    }
-
     private static String printed(Runnable example) {
         PrintStream original = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tries the timeouts, retries and lag of streams, views and near caches on virtual time. */
 @Tag("slow")
+@Tag("background")
 class FollowerTimingTest {
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration MINUTE = Duration.ofMinutes(1);

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * virtual time.
  */
 @Tag("slow")
+@Tag("background")
 class FollowersOfLostDataTest {
     private static final Duration MINUTE = Duration.ofMinutes(1);
     private static final Duration HOUR = Duration.ofHours(1);

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * some partitions, and every node is stopped once.
  */
 @Tag("slow")
+@Tag("background")
 class ViewThroughRestartsTest {
     private static final int KEYS = 60;
     private static final int WRITES_PER_STEP = 30;

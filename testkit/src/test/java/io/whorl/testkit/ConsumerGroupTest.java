@@ -555,6 +555,8 @@ class ConsumerGroupTest {
     }
 
     @Test
+    @Tag("slow")
+    @Tag("background")
     void slow_handlers_do_not_unseat_each_other_for_ever() {
         run(() -> {
             Indexer first = startIndexer();

@@ -48,6 +48,11 @@ class MoveChangesTest {
     /** A step leaves the slots of most partitions as they were. */
     private final Set<List<?>> checkedSlots = new HashSet<>();
 
+    /** Many changes are rejected. The same state needs another check only if a node has dropped a replica since. */
+    private ClusterState checkedState;
+
+    private boolean hasDropped;
+
     @Test
     @Tag("slow")
     void every_random_walk_keeps_readers_complete_and_stabilizes_at_its_target_ring() {
@@ -206,6 +211,7 @@ class MoveChangesTest {
                 if (state.replicaNodes(bucket, former.partition()).contains(former.node())
                         && !state.slots(bucket, former.partition()).isWriter(former.node())) {
                     complete(bucket, former.partition()).remove(former.node());
+                    hasDropped = true;
                 }
             }
             apply(RingFixtures.dropped(state, former.node(), former.partition()));
@@ -218,6 +224,11 @@ class MoveChangesTest {
     }
 
     private void check() {
+        if (state == checkedState && !hasDropped) {
+            return;
+        }
+        checkedState = state;
+        hasDropped = false;
         ClusterState decoded = ClusterStateCodec.decode(ClusterStateCodec.encode(state));
         assertThat(decoded).isEqualTo(state);
         for (BucketDefinition bucket : state.buckets()) {

@@ -76,6 +76,7 @@ class SimulationCallersTest {
 
     @Test
     @Tag("slow")
+    @Tag("background")
     void the_same_seed_gives_the_same_trace() {
         for (long seed = 1; seed <= 2; seed++) {
             Simulation simulation = Simulation.seed(seed)

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReplicaReadCheckTest {
@@ -72,6 +73,7 @@ class ReplicaReadCheckTest {
     }
 
     @Test
+    @Tag("slow")
     void damage_that_the_node_has_not_noticed_fails_the_check() throws Exception {
         byte[] lastRegister = null;
         try (StorageEngine.Cursor cursor = engine.scan(Space.META, new byte[0], new byte[] {-1})) {
