@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests on virtual time that a member closes without failing the writes of its clients. */
@@ -19,8 +18,6 @@ class ClientDrainTest {
     private static final int PUTS_PER_RESTART = 100;
 
     @Test
-    @Tag("slow")
-    @Tag("background")
     void no_put_of_a_client_fails_in_a_rolling_restart() {
         VirtualTime.run(world -> {
             SimulatedCluster cluster = world.startCluster();
