@@ -157,6 +157,17 @@ final class DiskCluster implements AutoCloseable, SkippedTime {
         }
     }
 
+    /** Waits for the end of a node's rebuild. The node is not healthy as long as it keeps last copies. */
+    void awaitRebuiltWithLastCopies(int node) {
+        eventually("the rebuild", () -> {
+            assertThat(node(node).ready().toCompletableFuture()).isCompleted();
+            assertThat(node(node).status()).matches(status -> status.isAtRest() && !status.storageFull());
+            assertThat(node(node).status().purgeBlocked().orElse("")).contains("damaged-1");
+            assertThat(nodes())
+                    .allMatch(other -> other == node(node) || other.status().isHealthy());
+        });
+    }
+
     /** The first node lists only itself, so it would bootstrap a cluster if it started without its data. */
     Config config(int node) {
         return Config.DEFAULTS

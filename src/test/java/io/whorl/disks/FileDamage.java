@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -13,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
@@ -80,6 +82,21 @@ enum FileDamage {
                 .map(File::toPath)
                 .sorted()
                 .toList();
+    }
+
+    /** Returns the tables and logs that remain of the first damaged database, with one character for each byte. */
+    static String keptContent(Path directory) {
+        return files(directory.resolve("damaged-1"), ".*(sst|log)").stream()
+                .map(FileDamage::content)
+                .collect(Collectors.joining());
+    }
+
+    static String content(Path file) {
+        try {
+            return Files.readString(file, StandardCharsets.ISO_8859_1);
+        } catch (IOException e) {
+            return ""; // The node has just deleted the file.
+        }
     }
 
     /** Asserts that a directory has neither a damaged table file nor a database that was set aside. */

@@ -3,7 +3,9 @@ package io.whorl.disks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.api.Conflicts;
 import io.whorl.api.WriteOptions;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
@@ -14,12 +16,13 @@ import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.storage.RocksOptions;
 import io.whorl.storage.RocksStorageEngine;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class LastCopyTest {
     private static final String LAST_KEY = "qZ7#last!Kx9";
+    private static final String REPLICATED = "a replicated value";
+    private static final String SIBLING = "one of two siblings";
+    private static final String OVERWRITTEN = "overwritten later";
+    private static final String EXPIRING = "expires within an hour";
 
     private DiskCluster cluster;
     private Path directory;
@@ -72,7 +79,7 @@ class LastCopyTest {
 
         replaceFirstNode();
 
-        assertKept(".*sst");
+        assertKept();
         assertThat(replicatedTables).isNotEmpty();
         cluster.eventually(
                 "the space of the other files",
@@ -95,7 +102,68 @@ class LastCopyTest {
 
         replaceFirstNode();
 
-        assertKept(".*(sst|log)");
+        assertKept();
+    }
+
+    @Test
+    void a_value_and_a_delete_are_kept_whose_tables_do_not_open() throws IOException {
+        cluster.start(0);
+        cluster.eventually("a write", () -> texts("carts").put("a", REPLICATED));
+        cluster.eventually("a write", () -> notes(0).put(LAST_KEY, 42));
+        cluster.awaitHealthy();
+        IntStream.of(1, 2).forEach(cluster::stop);
+        texts("carts").put("b", SIBLING);
+        notes(0).with(WriteOptions.quorum(1)).delete(LAST_KEY);
+        cluster.stop(0);
+        flush();
+        for (Path table : FileDamage.files(directory, ".*sst")) {
+            FileDamage.TRUNCATED.inflict(table, Files.size(table) - 1);
+        }
+
+        replaceFirstNode();
+
+        awaitKept(SIBLING, LAST_KEY);
+    }
+
+    @Test
+    void last_copies_are_kept_until_they_are_obsolete() throws IOException {
+        cluster.start(0);
+        cluster.eventually("the buckets", () -> {
+            cluster.node(0)
+                    .defineBucket(
+                            "flags",
+                            BucketOptions.builder()
+                                    .conflicts(Conflicts.LAST_WRITE_WINS)
+                                    .build());
+            cluster.node(0)
+                    .defineBucket(
+                            "sessions",
+                            BucketOptions.builder()
+                                    .expireAfter(Duration.ofHours(1))
+                                    .build());
+            List.of("carts", "flags", "sessions").forEach(name -> texts(name).put("a", REPLICATED));
+        });
+        cluster.awaitHealthy();
+        IntStream.of(1, 2).forEach(cluster::stop);
+        texts("carts").put("a", SIBLING);
+        texts("flags").put("a", OVERWRITTEN);
+        texts("sessions").put("a", EXPIRING);
+        cluster.stop(0);
+
+        replaceFirstNode();
+        awaitKept(SIBLING, OVERWRITTEN, EXPIRING);
+
+        cluster.eventually(
+                "newer values",
+                () -> List.of("carts", "flags").forEach(name -> texts(name).put("a", "newer")));
+        awaitKept(SIBLING, EXPIRING);
+
+        cluster.skipTime(Duration.ofHours(2));
+        cluster.eventually("the drop", () -> cluster.node(0).dropBucket("carts"));
+        cluster.stop(0); // A start ends the pause between two passes.
+        cluster.start(0);
+        cluster.eventually("the deletion", () -> FileDamage.assertGone(directory));
+        cluster.awaitHealthy();
     }
 
     /** Opening a database moves its write-ahead log to table files. */
@@ -128,22 +196,32 @@ class LastCopyTest {
                 FileDamage.files(directory, "MANIFEST-.*").get(0), 10);
         Path examinedLast = SelfReplacementTest.addDiscardableDatabase(directory);
         IntStream.of(1, 2, 0).forEach(cluster::start);
-        cluster.awaitHealthy();
+        cluster.awaitRebuiltWithLastCopies(0);
         cluster.eventually(
                 "the cleanup", () -> assertThat(examinedLast.getParent()).doesNotExist());
     }
 
-    private void assertKept(String files) {
+    private void assertKept() {
         assertThat(notes(0).get(LAST_KEY)).isEmpty();
-        assertThat(FileDamage.files(directory.resolve("damaged-1"), files)).anyMatch(LastCopyTest::hasLastKey);
+        awaitKept(LAST_KEY);
+    }
+
+    /** Waits until the files have exactly these of the test's keys and values. */
+    private void awaitKept(String... texts) {
+        cluster.eventually("the kept writes", () -> {
+            String kept = FileDamage.keptContent(directory);
+            assertThat(Stream.of(LAST_KEY, REPLICATED, SIBLING, OVERWRITTEN, EXPIRING)
+                            .filter(kept::contains))
+                    .containsExactlyInAnyOrder(texts);
+        });
     }
 
     private static boolean hasLastKey(Path file) {
-        try {
-            return Files.readString(file, StandardCharsets.ISO_8859_1).contains(LAST_KEY);
-        } catch (IOException e) {
-            return false; // The node has just deleted the file.
-        }
+        return FileDamage.content(file).contains(LAST_KEY);
+    }
+
+    private Bucket<String, String> texts(String name) {
+        return cluster.node(0).bucket(name, Codec.utf8(), Codec.utf8()).with(WriteOptions.quorum(1));
     }
 
     private Bucket<String, Integer> notes(int node) {

@@ -11,6 +11,7 @@ import io.whorl.api.WriteOptions;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.DataMessage;
+import io.whorl.core.message.MoveMessage;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.internal.HostOptions;
@@ -152,7 +153,7 @@ class SelfReplacementTest {
         addDiscardableDatabase(directory);
 
         IntStream.of(1, 2, 0).forEach(cluster::start);
-        awaitNewId();
+        cluster.awaitRebuiltWithLastCopies(0);
         cluster.eventually(
                 "the deletion", () -> assertThat(directory.resolve("damaged-0")).doesNotExist());
 
@@ -187,9 +188,38 @@ class SelfReplacementTest {
             cluster.eventually("a poll", () -> assertThat(remainder).doesNotExist());
         }
         assertThat(damaged).exists();
+        assertThat(cluster.node(0).status().purgeBlocked().orElseThrow()).contains("damaged-0", "Start any member");
 
         cluster.start(2);
         cluster.eventually("the deletion", () -> assertThat(damaged).doesNotExist());
+    }
+
+    /** The newest database goes first. The node has listed its files when it asks for the seen-sets. */
+    @Test
+    void the_cleanup_continues_if_an_operator_takes_databases_away_during_a_pass(@TempDir Path elsewhere)
+            throws IOException {
+        cluster.stop(0);
+        List<String> taken = List.of("damaged-1", "damaged-2");
+        for (String name : taken) {
+            Path database = addDiscardableDatabase(directory);
+            Files.createFile(database.resolve("1.log"));
+            Files.move(database.getParent(), directory.resolve(name));
+        }
+        addDiscardableDatabase(directory);
+
+        cluster.start(0, message -> {
+            if (message instanceof MoveMessage.SeenSetsRequest) {
+                taken.forEach(name -> directory
+                        .resolve(name)
+                        .toFile()
+                        .renameTo(elsewhere.resolve(name).toFile()));
+            }
+            return true;
+        });
+
+        cluster.eventually("the deletion", () -> FileDamage.assertGone(directory));
+        assertThat(elsewhere.resolve("damaged-2/rocks/1.log")).exists();
+        cluster.awaitHealthy();
     }
 
     @Test
@@ -317,14 +347,10 @@ class SelfReplacementTest {
         new DamageMarker(table.getParent()).write(table.getFileName().toString(), "a test");
     }
 
-    private void awaitNewId() {
+    private void awaitReplaced() {
         cluster.eventually(
                 "a new id", () -> assertThat(cluster.node(0).nodeId()).isNotEqualTo(originalId));
         cluster.awaitHealthy();
-    }
-
-    private void awaitReplaced() {
-        awaitNewId();
         cluster.eventually("the deletion", () -> FileDamage.assertGone(directory));
         cluster.eventually("three copies", load::assertFullyReplicated);
         load.verify(0);

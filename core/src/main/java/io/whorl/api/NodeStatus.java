@@ -37,7 +37,7 @@ import java.util.OptionalLong;
  * @param supportedLevel the highest cluster level that this node supports. A node that supports only level 7 or lower
  *     leaves this and the three preceding components empty
  * @param purgeBlocked why the node cannot remove deleted data from its files, or expired values while it is short of
- *     space; empty if it can
+ *     space; empty if it can. Also present while the node keeps files of a damaged database
  */
 public record NodeStatus(
         String nodeId,
@@ -233,7 +233,7 @@ public record NodeStatus(
     /**
      * Returns true if the node is running and all of the following hold: every member is alive and connected; the node
      * stores no hints; no replica is lagging, catching up or quarantined; no lane is stalled; the disk has space for
-     * writes and purges; and there is no unaccepted data loss.
+     * writes; no purge is blocked; and there is no unaccepted data loss.
      */
     public boolean isHealthy() {
         return stopped.isEmpty()

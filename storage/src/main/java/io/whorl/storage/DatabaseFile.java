@@ -1,7 +1,11 @@
 package io.whorl.storage;
 
 import io.whorl.core.spi.Space;
+import io.whorl.storage.directory.SyncedFiles;
+import java.io.BufferedOutputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -11,13 +15,17 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /**
- * Reads the table files and write-ahead logs of a database that may not open. A file has old and deleted entries as well as
- * current ones, so its content can show that it is needed, but must not be served.
+ * Reduces the table files and write-ahead logs of a database that may not open to what is still needed. A file has old and deleted
+ * entries as well as current ones, so its content must not be served.
  */
 public final class DatabaseFile {
-    private static final Space[] SPACES = Space.values();
     private static final String TABLE = ".sst";
     private static final String LOG = ".log";
+
+    /** RocksDB ignores a log with this prefix, so it never replays an extract. */
+    private static final String EXTRACT = "kept-";
+
+    private static final String UNFINISHED = ".unfinished";
 
     private DatabaseFile() {}
 
@@ -33,74 +41,88 @@ public final class DatabaseFile {
 
     /** Decides whether an entry may be given up. */
     public interface EntryTest {
+        /** @throws io.whorl.core.version.MalformedBytesException if the value is not one of this space */
         boolean isRedundant(Space space, byte[] key, byte[] value);
-    }
-
-    /** The same for RocksDB's id of a column family, which follows the order of {@link RocksHandles#families}. */
-    interface FamilyEntryTest {
-        boolean isRedundant(long family, byte[] key, byte[] value);
     }
 
     /** Returns the files of a database that have entries. */
     public static List<Path> list(Path database) throws IOException {
         try (Stream<Path> files = Files.list(database)) {
-            return files.filter(file ->
-                            file.toString().endsWith(TABLE) || file.toString().endsWith(LOG))
+            return files.filter(file -> Stream.of(TABLE, LOG, UNFINISHED, TableRepair.COPY_NAME)
+                            .anyMatch(file.toString()::endsWith))
                     .sorted()
                     .toList();
         }
     }
 
     /**
-     * Tests the entries of a file, including those in pages of the journal, until one is needed. The native library must be loaded.
+     * Deletes a file whose entries are all redundant. If only some are, replaces the file with its {@link FileExtract}, provided that
+     * there is space for that. If the test throws, the file stays. The native library must be loaded.
      *
-     * @throws IOException if the file cannot be read for another reason than damage to its content
+     * @throws IOException if the extract cannot be written, or the file cannot be read for another reason than damage to its content
      */
-    public static FileVerdict examine(Path file, EntryTest test) throws IOException {
-        FamilyEntryTest byFamily = (family, key, value) -> family == 0
-                ? new JournalPage(0, value)
-                        .allEntriesMatch((dot, changedKey) -> test.isRedundant(Space.DOTS, dot, changedKey))
-                : test.isRedundant(SPACES[(int) family - 1], key, value);
-        if (file.toString().endsWith(LOG)) {
-            return WalFile.examine(file, byFamily);
+    public static FileVerdict reduce(Path file, EntryTest test) throws IOException {
+        FileExtract dryRun = new FileExtract(test, OutputStream.nullOutputStream());
+        // The source of an unfinished extract still exists.
+        if (!file.toString().endsWith(UNFINISHED)) {
+            read(file, dryRun);
         }
-        FileVerdict verdict = examineTable(file, byFamily);
-        return verdict == FileVerdict.PARTLY_UNREADABLE && hasNeededEntryAfterDamage(file, byFamily)
-                ? FileVerdict.NEEDED
-                : verdict;
+        if (dryRun.verdict() == FileVerdict.REDUNDANT) {
+            Files.deleteIfExists(file);
+        } else if (dryRun.hasOmissions() && hasSpaceToReplace(file, dryRun.bytes())) {
+            return replace(file, test);
+        }
+        return dryRun.verdict();
     }
 
-    private static FileVerdict examineTable(Path file, FamilyEntryTest test) throws IOException {
-        try (TableFile table = new TableFile(file)) {
-            return table.allEntriesMatch(test) ? FileVerdict.REDUNDANT : FileVerdict.NEEDED;
-        } catch (RocksDBException e) {
-            rethrowIoError(e);
-            return FileVerdict.PARTLY_UNREADABLE;
-        }
+    /** An extract is not compressed, so it can be larger than its source. Only a smaller one may use the node's reserve. */
+    private static boolean hasSpaceToReplace(Path file, long extractBytes) throws IOException {
+        long free = file.toFile().getUsableSpace();
+        return extractBytes
+                <= (extractBytes < Files.size(file)
+                        ? free / 2
+                        : free - DiskBudget.of(file.getParent()).reserveBytes());
     }
 
-    /** RocksDB does not read past a damaged block. A copy that a crash leaves behind is one more table file to examine. */
-    private static boolean hasNeededEntryAfterDamage(Path file, FamilyEntryTest test) throws IOException {
+    private static FileVerdict replace(Path file, EntryTest test) throws IOException {
+        String name = file.getFileName().toString();
+        Path target =
+                name.startsWith(EXTRACT) ? file : file.resolveSibling(EXTRACT + name + (name.endsWith(LOG) ? "" : LOG));
+        Path unfinished = Files.createTempFile(file.getParent(), EXTRACT, UNFINISHED);
         try {
-            new TableFile(file).close();
-        } catch (RocksDBException e) {
-            rethrowIoError(e);
-            return false;
-        }
-        if (file.toFile().getUsableSpace() < Files.size(file)) {
-            throw new IOException("reading past its damage needs " + Files.size(file) + " free bytes for a copy");
-        }
-        Path copy = Files.createTempFile(file.getParent(), "copy-", TABLE);
-        try {
-            Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
-            try (TableFile table = new TableFile(copy)) {
-                table.emptyDamagedBlocks();
-            } catch (RocksDBException e) {
-                rethrowIoError(e);
+            FileVerdict verdict = writeExtract(file, test, unfinished);
+            Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            SyncedFiles.syncDirectory(file.getParent());
+            if (!target.equals(file)) {
+                Files.delete(file);
             }
-            return examineTable(copy, test) == FileVerdict.NEEDED;
+            return verdict;
         } finally {
-            Files.deleteIfExists(copy);
+            Files.deleteIfExists(unfinished);
+        }
+    }
+
+    private static FileVerdict writeExtract(Path file, EntryTest test, Path target) throws IOException {
+        try (FileOutputStream out = new FileOutputStream(target.toFile())) {
+            OutputStream buffer = new BufferedOutputStream(out);
+            FileExtract extract = new FileExtract(test, buffer);
+            read(file, extract);
+            buffer.flush();
+            out.getFD().sync();
+            return extract.verdict();
+        }
+    }
+
+    private static void read(Path file, FileExtract extract) throws IOException {
+        if (file.toString().endsWith(LOG)) {
+            WalFile.read(file, extract);
+            return;
+        }
+        try (TableFile table = new TableFile(file)) {
+            table.read(extract);
+        } catch (RocksDBException e) {
+            rethrowIoError(e);
+            SequentialTableReader.read(file, extract);
         }
     }
 

@@ -22,11 +22,11 @@ final class EmptyBlock {
     /** The length, two tokens, and the offset of the match. */
     private static final int OVERHEAD_BYTES = LENGTH_BYTES + 2 + Short.BYTES;
 
-    private static final int MIN_MATCH_BYTES = 4;
+    static final int MIN_MATCH_BYTES = 4;
     private static final int MIN_FINAL_LITERALS = 8;
 
     /** A token with this count of literals is followed by bytes that add to the count. */
-    private static final int EXTENDED_COUNT = 15;
+    static final int EXTENDED_COUNT = 15;
 
     private EmptyBlock() {}
 

@@ -6,9 +6,10 @@ import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.ChecksumEnvelope;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.BiPredicate;
+import java.util.Map;
 
 /**
  * The changes that one batch made to the dot log, stored as one value in the {@link DotJournal}. The bytes are wrapped
@@ -100,17 +101,18 @@ record JournalPage(long position, byte[] bytes) {
         }
     }
 
-    /** Tests the key and the value of each entry that the page adds, until one fails. */
-    boolean allEntriesMatch(BiPredicate<byte[], byte[]> test) {
+    /** Returns the key and the value of each entry that the page adds. */
+    List<Map.Entry<byte[], byte[]>> addedEntries() {
+        List<Map.Entry<byte[], byte[]>> entries = new ArrayList<>();
         for (ByteReader in = ChecksumEnvelope.reader(FORMAT, bytes); in.remaining() > 0; ) {
-            if (in.u8() != PUT) {
+            if (in.u8() == PUT) {
+                entries.add(Map.entry(in.raw(KEY_BYTES), in.bytes()));
+            } else {
                 in.bytes();
                 in.bytes();
-            } else if (!test.test(in.raw(KEY_BYTES), in.bytes())) {
-                return false;
             }
         }
-        return true;
+        return entries;
     }
 
     /** Compares the key at the given offset of this page with a range of another array. */

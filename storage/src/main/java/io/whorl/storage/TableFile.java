@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rocksdb.BlockBasedTableConfig;
@@ -29,6 +30,9 @@ final class TableFile implements AutoCloseable {
     static final Pattern MISMATCH = Pattern.compile(
             "checksum mismatch: stored[^=]*= (\\d+), computed = (\\d+), type = 4 .* offset (\\d+) size (\\d+)");
 
+    /** A block is followed by its compression type and its checksum. */
+    static final int TRAILER_BYTES = 5;
+
     /** Each block costs two passes over the file. A disk that damages more has to be replaced. */
     private static final int MAX_DAMAGED_BLOCKS = 256;
 
@@ -48,6 +52,9 @@ final class TableFile implements AutoCloseable {
             return Arrays.compareUnsigned(first, otherLast) <= 0 && Arrays.compareUnsigned(otherFirst, last) <= 0;
         }
     }
+
+    /** The offsets of a block with its trailer. The end is exclusive. */
+    private record BlockPosition(long start, long end) {}
 
     /** Receives keys in ascending order. */
     interface TableKeyVisitor {
@@ -113,7 +120,7 @@ final class TableFile implements AutoCloseable {
     }
 
     /**
-     * A block is followed by its compression type and its checksum. The first call for a block stores a checksum of 0,
+     * The first call for a block stores a checksum of 0,
      * and the second stores the checksum that RocksDB has then computed. Returns the block's offset.
      */
     private static long overwrite(RandomAccessFile file, Matcher block, long previousOffset) throws IOException {
@@ -185,18 +192,78 @@ final class TableFile implements AutoCloseable {
         }
     }
 
-    /** Tests the values in the order of their keys, until one fails. Throws at the first damaged block. */
-    boolean allEntriesMatch(DatabaseFile.FamilyEntryTest test) throws RocksDBException {
+    /**
+     * Passes the entries and the damaged data blocks to an extract. Needs no copy of the file, for which there may be no space.
+     *
+     * @throws RocksDBException if another part of the file is damaged
+     */
+    void read(FileExtract extract) throws IOException, RocksDBException {
         long family = reader.getTableProperties().getColumnFamilyId();
         try (SstFileReaderIterator entries = reader.newIterator(readOptions)) {
-            for (entries.seekToFirst(); entries.isValid(); entries.next()) {
-                if (!test.isRedundant(family, entries.key(), entries.value())) {
-                    return false;
+            byte[] from = {};
+            while (true) {
+                for (entries.seek(from); entries.isValid(); entries.next()) {
+                    extract.addEntry(family, entries.key(), entries.value());
+                    from = append(entries.key(), 0);
+                }
+                Optional<BlockPosition> damaged = damagedBlock(entries);
+                if (damaged.isEmpty()) {
+                    return;
+                }
+                extract.addUnreadable(path, damaged.get().start(), damaged.get().end());
+                from = keyAfter(damaged.get(), from, entries);
+            }
+        }
+    }
+
+    /** Returns the damaged data block at which an iterator has stopped, if any. */
+    private Optional<BlockPosition> damagedBlock(SstFileReaderIterator entries) throws RocksDBException {
+        try {
+            entries.status();
+            return Optional.empty();
+        } catch (RocksDBException e) {
+            Matcher block = MISMATCH.matcher(String.valueOf(e.getMessage()));
+            if (!block.find() || Long.parseLong(block.group(3)) >= dataBytes()) {
+                throw e;
+            }
+            long start = Long.parseLong(block.group(3));
+            return Optional.of(new BlockPosition(start, start + Long.parseLong(block.group(4)) + TRAILER_BYTES));
+        }
+    }
+
+    /**
+     * Returns the first key whose seek passes a damaged block. The keys from {@code from} up to the block's key in the index lead to
+     * that block. RocksDB does not reveal its index, so each byte of that key is found with a binary search.
+     */
+    private byte[] keyAfter(BlockPosition block, byte[] from, SstFileReaderIterator entries) throws RocksDBException {
+        byte[] prefix = {};
+        while (true) {
+            int notPassing = -1;
+            for (int passing = 1 << Byte.SIZE; passing - notPassing > 1; ) {
+                int middle = (notPassing + passing) / 2;
+                byte[] probe = append(prefix, middle);
+                if (Arrays.compareUnsigned(probe, from) < 0 || leadsTo(block, probe, entries)) {
+                    notPassing = middle;
+                } else {
+                    passing = middle;
                 }
             }
-            entries.status();
-            return true;
+            if (notPassing < 0) {
+                return append(prefix, 0);
+            }
+            prefix = append(prefix, notPassing);
         }
+    }
+
+    private boolean leadsTo(BlockPosition block, byte[] key, SstFileReaderIterator entries) throws RocksDBException {
+        entries.seek(key);
+        return damagedBlock(entries).equals(Optional.of(block));
+    }
+
+    private static byte[] append(byte[] key, int lastByte) {
+        byte[] longer = Arrays.copyOf(key, key.length + 1);
+        longer[key.length] = (byte) lastByte;
+        return longer;
     }
 
     /** Visits the keys of a span for which this file has a value. */

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 final class TableRepair implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TableRepair.class);
-    private static final String COPY_NAME = "REPAIR-COPY";
+    static final String COPY_NAME = "REPAIR-COPY";
     private static final byte[] NO_BYTES = {};
 
     private final RocksHandles rocks;

@@ -1,8 +1,6 @@
 package io.whorl.storage;
 
 import io.whorl.core.version.ByteReader;
-import io.whorl.storage.DatabaseFile.FamilyEntryTest;
-import io.whorl.storage.DatabaseFile.FileVerdict;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -10,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
@@ -23,109 +22,133 @@ import java.util.zip.CRC32C;
  * </pre>
  */
 final class WalFile {
-    private static final int BLOCK_BYTES = 32 << 10;
+    static final int BLOCK_BYTES = 32 << 10;
     private static final int LENGTH_OFFSET = 4;
     private static final int TYPE_OFFSET = 6;
-    private static final int HEADER_BYTES = 7;
+    static final int HEADER_BYTES = 7;
     private static final int CHECKSUM_MASK = 0xa282ead8;
 
-    private static final int WHOLE = 1;
-    private static final int FIRST = 2;
-    private static final int LAST = 4;
+    static final int WHOLE = 1;
+    static final int FIRST = 2;
+    static final int MIDDLE = 3;
+    static final int LAST = 4;
 
     private static final int BATCH_HEADER_BYTES = 12;
     private static final int DELETE = 0x0;
     private static final int PUT = 0x1;
+    static final int LOG_DATA = 0x3;
     private static final int FAMILY_DELETE = 0x4;
-    private static final int FAMILY_PUT = 0x5;
+    static final int FAMILY_PUT = 0x5;
     private static final int FAMILY_DELETE_RANGE = 0xE;
     private static final int DELETE_RANGE = 0xF;
 
-    private final FamilyEntryTest test;
+    private final FileExtract extract;
 
-    /** The fragments of the current batch; null if one of them is lost. */
+    /** The fragments of the current batch; null between batches, and if one of them is lost. */
     private ByteArrayOutputStream batch;
 
-    private boolean isDamaged;
-
-    private WalFile(FamilyEntryTest test) {
-        this.test = test;
+    private WalFile(FileExtract extract) {
+        this.extract = extract;
     }
 
-    /** Tests the puts of all intact batches. */
-    static FileVerdict examine(Path file, FamilyEntryTest test) throws IOException {
-        WalFile log = new WalFile(test);
+    /** Passes the puts of all intact batches to an extract, and the other batches as unreadable bytes. */
+    static void read(Path file, FileExtract extract) throws IOException {
+        WalFile log = new WalFile(extract);
         try (InputStream in = Files.newInputStream(file)) {
             for (byte[] block = in.readNBytes(BLOCK_BYTES); block.length > 0; block = in.readNBytes(BLOCK_BYTES)) {
-                if (!log.testBlock(ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN))) {
-                    return FileVerdict.NEEDED;
-                }
+                log.readBlock(ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN));
             }
         }
-        return log.isDamaged ? FileVerdict.PARTLY_UNREADABLE : FileVerdict.REDUNDANT;
+        log.abandonBatch();
     }
 
-    private boolean testBlock(ByteBuffer block) throws IOException {
+    private void readBlock(ByteBuffer block) throws IOException {
         int offset = 0;
         while (offset + HEADER_BYTES <= block.limit()) {
-            int length = Short.toUnsignedInt(block.getShort(offset + LENGTH_OFFSET));
-            if (!isIntact(block, offset, length)) {
-                // The length may be damaged too, so the next fragment can begin anywhere.
-                isDamaged = true;
-                batch = null;
-                offset++;
-            } else if (testFragment(block.get(offset + TYPE_OFFSET), block.array(), offset + HEADER_BYTES, length)) {
-                offset += HEADER_BYTES + length;
+            int start = offset;
+            if (isIntact(block, start)) {
+                offset += HEADER_BYTES + lengthAt(block, start);
+                readFragment(
+                        block.get(start + TYPE_OFFSET),
+                        Arrays.copyOfRange(block.array(), start + HEADER_BYTES, offset));
             } else {
-                return false;
+                // The length may be damaged too, so the next fragment can begin anywhere.
+                while (offset < block.limit() && !isIntact(block, offset)) {
+                    offset++;
+                }
+                abandonBatch();
+                extract.addUnreadable(Arrays.copyOfRange(block.array(), start, offset));
             }
         }
-        return true;
     }
 
-    private static boolean isIntact(ByteBuffer block, int offset, int length) {
-        if (offset + HEADER_BYTES + length > block.limit()) {
-            return false;
-        }
+    private static int lengthAt(ByteBuffer block, int offset) {
+        return Short.toUnsignedInt(block.getShort(offset + LENGTH_OFFSET));
+    }
+
+    private static boolean isIntact(ByteBuffer block, int offset) {
+        int available = block.limit() - offset - HEADER_BYTES;
+        return available >= 0
+                && lengthAt(block, offset) <= available
+                && block.getInt(offset)
+                        == checksum(
+                                block.get(offset + TYPE_OFFSET),
+                                block.array(),
+                                offset + HEADER_BYTES,
+                                lengthAt(block, offset));
+    }
+
+    static int checksum(int type, byte[] bytes, int start, int length) {
         CRC32C crc = new CRC32C();
-        crc.update(block.array(), offset + TYPE_OFFSET, 1 + length);
-        return Integer.rotateRight((int) crc.getValue(), 15) + CHECKSUM_MASK == block.getInt(offset);
+        crc.update(type);
+        crc.update(bytes, start, length);
+        return Integer.rotateRight((int) crc.getValue(), 15) + CHECKSUM_MASK;
     }
 
-    private boolean testFragment(byte type, byte[] block, int start, int length) throws IOException {
+    private void readFragment(byte type, byte[] fragment) throws IOException {
         if (Byte.toUnsignedInt(type) == WalCompatibility.PREDECESSOR_RECORD) {
-            return true;
+            return;
         }
         if (type < WHOLE || type > LAST) {
             throw new IOException("the log has a record of the unknown type " + Byte.toUnsignedInt(type));
         }
         if (type == WHOLE || type == FIRST) {
-            batch = new ByteArrayOutputStream(length);
+            abandonBatch();
+            batch = new ByteArrayOutputStream(fragment.length);
         }
         if (batch == null) {
-            return true;
+            extract.addUnreadable(fragment);
+            return;
         }
-        batch.write(block, start, length);
-        return (type != WHOLE && type != LAST) || testBatch(new ByteReader(batch.toByteArray()));
+        batch.write(fragment);
+        if (type == WHOLE || type == LAST) {
+            readBatch(new ByteReader(batch.toByteArray()));
+            batch = null;
+        }
     }
 
-    private boolean testBatch(ByteReader in) throws IOException {
+    private void abandonBatch() throws IOException {
+        if (batch != null) {
+            extract.addUnreadable(batch.toByteArray());
+            batch = null;
+        }
+    }
+
+    private void readBatch(ByteReader in) throws IOException {
         in.skip(BATCH_HEADER_BYTES);
         while (in.remaining() > 0) {
             int tag = in.u8();
             long family = tag == FAMILY_PUT || tag == FAMILY_DELETE || tag == FAMILY_DELETE_RANGE ? in.varint() : 0;
-            byte[] key = in.bytes();
             switch (tag) {
-                case PUT, FAMILY_PUT -> {
-                    if (!test.isRedundant(family, key, in.bytes())) {
-                        return false;
-                    }
+                case PUT, FAMILY_PUT -> extract.addEntry(family, in.bytes(), in.bytes());
+                case LOG_DATA -> extract.addUnreadable(in.bytes()); // Only an extract has this tag.
+                case DELETE, FAMILY_DELETE -> in.bytes();
+                case DELETE_RANGE, FAMILY_DELETE_RANGE -> {
+                    in.bytes();
+                    in.bytes();
                 }
-                case DELETE_RANGE, FAMILY_DELETE_RANGE -> in.bytes();
-                case DELETE, FAMILY_DELETE -> {}
                 default -> throw new IOException("the log has a change of the unknown type " + tag);
             }
         }
-        return true;
     }
 }

@@ -46,7 +46,11 @@ public record StoredHint(long version, DotSet announced, Record record) {
         }
         StoredHint hint = open(value);
         DotSet withoutMark = hint.announced.only(actor -> true);
-        return Optional.of(new StoredWrites(HintKeys.replicaOf(key), hint.record.withSiblingDots(withoutMark)));
+        return Optional.of(new StoredWrites(
+                HintKeys.replicaOf(key),
+                hint.record.withSiblingDots(withoutMark),
+                HintKeys.keyOf(key),
+                hint.record.siblings()));
     }
 
     /**

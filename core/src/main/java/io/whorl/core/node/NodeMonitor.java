@@ -146,6 +146,11 @@ public final class NodeMonitor {
         return context.diskSpace().isFull();
     }
 
+    /** Returns the cluster's time in wall milliseconds, or 0 if it is not reliable enough for removing expired values. */
+    public long expiryMillis() {
+        return context.clock().isKnown() ? context.clock().lower() : 0;
+    }
+
     /** See {@link StorageEngine#purgeObstacle}. */
     public Optional<String> purgeObstacle() {
         return context.ports().storage().purgeObstacle();

@@ -9,6 +9,7 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Decides whether the cluster has the writes that an entry of a former member's database refers to. A replica that has seen a
@@ -19,9 +20,14 @@ import java.util.Optional;
  * @param lastRetirement the latest retirement in which the former member took part. A later one covers all dots of its actors,
  *     even those that only that member had
  * @param includesRegisters whether the cluster counts as having all registers, which have no dots
+ * @param obsolete returns the dots that do not matter although the cluster lacks them. Called for an entry with such dots
  */
 public record ReplicatedWrites(
-        ClusterState state, Map<ReplicaId, DotSet> dots, long lastRetirement, boolean includesRegisters) {
+        ClusterState state,
+        Map<ReplicaId, DotSet> dots,
+        long lastRetirement,
+        boolean includesRegisters,
+        Function<StoredWrites, DotSet> obsolete) {
 
     /**
      * Returns true if no write is lost with the entry. A delete shows only in the dot log, a checkpoint or a hint.
@@ -44,9 +50,17 @@ public record ReplicatedWrites(
                 .isEmpty()) {
             return true;
         }
-        DotSet stored = writes.dots();
+        DotSet replicated = dots.get(writes.replica());
+        if (replicated == null) {
+            return writes.dots().isEmpty(); // Nothing is known of the replica.
+        }
+        return covers(replicated, writes.dots())
+                || covers(replicated, writes.dots().minus(obsolete.apply(writes)));
+    }
+
+    private boolean covers(DotSet replicated, DotSet stored) {
         RetiredIncarnations retired = state.retirement().retired();
         return stored.actors().stream().allMatch(actor -> retired.retirementOf(actor.incarnation()) <= lastRetirement)
-                && dots.getOrDefault(writes.replica(), DotSet.empty()).containsAll(stored);
+                && replicated.containsAll(stored);
     }
 }

@@ -88,8 +88,8 @@ class ReplicatedWritesTest {
         Map<ReplicaId, DotSet> dots = new TreeMap<>();
         requester.node.monitor().findReplicatedDots(dots::putAll);
         world.run(6_000);
-        ReplicatedWrites writes =
-                new ReplicatedWrites(requester.node.state().orElseThrow(), dots, lastRetirement, false);
+        ReplicatedWrites writes = new ReplicatedWrites(
+                requester.node.state().orElseThrow(), dots, lastRetirement, false, entry -> DotSet.empty());
         return entries.stream()
                 .filter(entry -> !writes.include(entry.space, entry.key, entry.value))
                 .map(StoredEntry::space)

@@ -11,6 +11,7 @@ import io.whorl.core.transfer.ReplicatedWrites;
 import io.whorl.core.version.DotSet;
 import io.whorl.internal.host.SelfReplacement;
 import io.whorl.internal.host.SelfReplacement.DamagedDatabase;
+import io.whorl.internal.platform.Platform;
 import io.whorl.storage.DatabaseFile;
 import io.whorl.storage.DatabaseFile.FileVerdict;
 import java.io.IOException;
@@ -23,19 +24,22 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes the databases that a {@link SelfReplacement} has set aside. It reads each file, and deletes it only if all replicas
- * have just reported every write in it ({@link ReplicatedWrites}). Files that are partly unreadable go last, and only if no other
- * file of their database is needed, because they may have the values of its dots.
+ * Deletes the databases that a {@link SelfReplacement} has set aside. It reduces each file to the writes that not all replicas have
+ * just reported ({@link ReplicatedWrites}), so a last copy keeps only its own space. Unreadable bytes go last, and only if no write
+ * of their database is needed, because they may have its value.
  *
- * <p>A pass over all files consists of steps, each with fresh reports. Passes are repeated with growing pauses while a file is
- * needed, since its writes may still be on their way to a replica. Runs on the cluster lane, and reads on a thread of its own.
+ * <p>A pass over all files consists of steps, each with fresh reports. Passes are repeated as long as anything is kept, since a write
+ * may yet reach the replicas or become {@linkplain ObsoleteWrites obsolete}. Runs on the cluster lane, and reduces the files on a
+ * thread of its own.
  */
 final class DamagedFileCleanup {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedFileCleanup.class);
@@ -45,43 +49,34 @@ final class DamagedFileCleanup {
     /** Files are deleted one at a time, so that the lane stays responsive. */
     private static final long DELETE_PAUSE_NANOS = 5_000_000L;
 
-    /** Together with their pauses, these passes take at least half a minute. */
-    private static final int PASSES_BEFORE_WARNING = 5;
-
-    /** Passes that lack a report or a file hold actor retirement back for about three hours. */
-    private static final int MAX_PASSES_BEFORE_RETIREMENT = 20;
-
-    private static final int MAX_PAUSE_DOUBLINGS = 10;
-
     private final SelfReplacement replacement;
     private final Node gateway;
     private final NodeMonitor node;
     private final ReplicaSurvey survey;
     private final Lane lane;
     private final ThreadFactory threads;
+    private final CleanupSchedule passes = new CleanupSchedule();
+    private final ObsoleteWrites obsolete;
 
     /** The databases that the current pass has not finished, and the remaining files of the first. */
     private final Deque<DamagedDatabase> databases = new ArrayDeque<>();
 
     private final Deque<Path> files = new ArrayDeque<>();
-    private final Deque<Path> redundant = new ArrayDeque<>();
     private boolean hasNeededFile;
     private Set<ReplicaId> readable = Set.of();
     private volatile boolean isPassComplete;
-    private int completePasses;
-    private int passes;
-    private long nextPassAt;
-    private boolean wasStable;
+    private volatile List<DamagedDatabase> remaining = List.of();
+    private volatile boolean keepsLastCopies;
     private volatile boolean isStopped;
 
-    DamagedFileCleanup(SelfReplacement replacement, Node node, Lane lane, ThreadFactory threads) {
+    DamagedFileCleanup(SelfReplacement replacement, Node node, Lane lane, Platform platform, ThreadFactory threads) {
         this.replacement = replacement;
         this.gateway = node;
         this.node = node.monitor();
         this.survey = node.dataReports().survey();
         this.lane = lane;
         this.threads = threads;
-        this.nextPassAt = lane.nanoTime();
+        this.obsolete = new ObsoleteWrites(node, platform);
     }
 
     private interface FileTask {
@@ -89,12 +84,26 @@ final class DamagedFileCleanup {
     }
 
     void start() {
+        remaining = replacement.damagedDatabases(node.state().orElseThrow().id());
         schedule(0, this::poll);
     }
 
     /** Callable on any thread. */
     void stop() {
         isStopped = true;
+    }
+
+    /** Returns why a damaged database is still on the disk, with whatever was deleted since. Callable on any thread. */
+    Optional<String> purgeObstacle() {
+        return remaining.stream()
+                .map(DamagedDatabase::path)
+                .filter(Files::exists)
+                .findFirst()
+                .map(
+                        database -> database.getParent()
+                                + (keepsLastCopies
+                                        ? " may have writes that no other member has. They stay even if their keys are deleted. Delete that directory when you do not need them"
+                                        : " is a damaged database, which stays until the members are known to have its writes. Start any member that is down"));
     }
 
     private void schedule(long delayNanos, FileTask task) {
@@ -108,36 +117,35 @@ final class DamagedFileCleanup {
                 abandonPass();
                 schedule(POLL_NANOS, this::poll);
             } catch (IOException | UncheckedIOException e) {
-                replacement.holdRetirement(false);
-                LOG.warn("A damaged database cannot be deleted, and stays until the next start: {}", e.toString());
+                LOG.warn("A damaged database cannot be deleted for now: {}", e.toString());
+                abandonPass();
+                schedule(passes.endPass(lane.nanoTime(), false), this::poll);
             }
         });
     }
 
     private void poll() throws IOException {
-        if (redundant.isEmpty() ? replacement.deleteDiscardedFile() : Files.deleteIfExists(redundant.remove())) {
-            schedule(DELETE_PAUSE_NANOS, this::poll);
-            return;
-        }
         ClusterState state = node.state().orElseThrow();
-        List<DamagedDatabase> remaining = replacement.damagedDatabases(state.id());
+        remaining = replacement.damagedDatabases(state.id());
         boolean isStable = RebalanceProgress.isStable(state);
-        if (isStable != wasStable) {
-            wasStable = isStable;
-            abandonPass();
-            passes = 0;
-            completePasses = 0;
-            nextPassAt = lane.nanoTime();
-        }
-        if (!remaining.containsAll(databases)) {
+        if (isStable != passes.isStable() || !remaining.containsAll(databases)) {
             abandonPass();
         }
-        boolean isUndecided = completePasses < PASSES_BEFORE_WARNING && passes < MAX_PASSES_BEFORE_RETIREMENT;
-        replacement.holdRetirement(!remaining.isEmpty() && (!isStable || isUndecided));
-        if (remaining.isEmpty()) {
-            return;
+        passes.setStable(isStable);
+        replacement.holdRetirement(!remaining.isEmpty() && passes.holdsRetirement());
+        if (!keepsLastCopies && passes.isDecided()) {
+            keepsLastCopies = true;
+            purgeObstacle().ifPresent(obstacle -> LOG.warn("{}", obstacle));
         }
-        if (lane.nanoTime() - nextPassAt < 0 || !mayDelete(state)) {
+        if (replacement.deleteDiscardedFile()) {
+            schedule(DELETE_PAUSE_NANOS, this::poll);
+        } else if (!remaining.isEmpty()) {
+            advance(state);
+        }
+    }
+
+    private void advance(ClusterState state) throws IOException {
+        if (!passes.isDue(lane.nanoTime()) || !mayDelete(state)) {
             schedule(POLL_NANOS, this::poll);
         } else if (databases.isEmpty()) {
             remaining.forEach(databases::push);
@@ -147,14 +155,14 @@ final class DamagedFileCleanup {
         }
     }
 
-    /** The rebuild shows that the other copies are readable. Before its end a scan does, if nothing else has made room. */
     private void beginPass(ClusterState state) throws IOException {
         isPassComplete = true;
         readable = Set.of();
-        if (wasStable || passes < PASSES_BEFORE_WARNING - 1) {
-            requestReports(state);
-        } else {
+        obsolete.beginPass();
+        if (passes.scansReplicas()) {
             new ReplicaReadCheck(gateway, lane, state, this::onReadChecked).start();
+        } else {
+            requestReports(state);
         }
     }
 
@@ -179,7 +187,7 @@ final class DamagedFileCleanup {
     /** The files stay until the rebuild has ended, unless the rebuild needs their space. An absent member may be damaged. */
     private boolean mayDelete(ClusterState state) {
         return node.dataLosses().isEmpty()
-                && (wasStable || node.isStorageFull())
+                && (passes.isStable() || node.isStorageFull())
                 && RebuildMonitor.allMembersReachable(node, state)
                 && survey.arePeersIntact();
     }
@@ -187,17 +195,21 @@ final class DamagedFileCleanup {
     private void beginStep(List<Map<ReplicaId, DotSet>> reports, ClusterState queried) {
         Map<ReplicaId, DotSet> dots = new TreeMap<>();
         reports.forEach(dots::putAll);
+        Set<ReplicaId> unread = passes.isStable() ? Set.of() : unreadReplicas(queried);
+        unread.forEach(dots::remove);
         isPassComplete &=
                 dots.size() == queried.buckets().size() * queried.ring().partitions();
-        Set<ReplicaId> unread = wasStable ? Set.of() : unreadReplicas(queried);
-        unread.forEach(dots::remove);
         boolean includesRegisters = unread.stream()
                 .noneMatch(replica ->
                         queried.bucket(replica.bucket()).orElseThrow().options().linearizable());
         ReplicatedWrites writes = new ReplicatedWrites(
-                node.state().orElseThrow(), dots, databases.element().lastRetirement(), includesRegisters);
+                node.state().orElseThrow(),
+                dots,
+                databases.element().lastRetirement(),
+                includesRegisters,
+                obsolete::examine);
         List<Path> candidates = List.copyOf(files);
-        threads.newThread(() -> examine(candidates, writes)).start();
+        threads.newThread(() -> runStep(candidates, writes)).start();
     }
 
     private Set<ReplicaId> unreadReplicas(ClusterState state) {
@@ -206,53 +218,54 @@ final class DamagedFileCleanup {
         return replicas;
     }
 
-    /** Runs off the lane. A file that cannot be examined does not hold up the others, whose space its copy may need. */
-    private void examine(List<Path> candidates, ReplicatedWrites writes) {
+    /** Runs off the lane. */
+    private void runStep(List<Path> candidates, ReplicatedWrites writes) {
         long startedAt = lane.nanoTime();
         List<FileVerdict> verdicts = new ArrayList<>();
         for (Path file : candidates) {
-            try {
-                verdicts.add(DatabaseFile.examine(
-                        file, (space, key, value) -> !isStopped && writes.include(space, key, value)));
-            } catch (IOException | RuntimeException e) {
-                LOG.warn("{} cannot be examined, so it is kept for now: {}", file, e.toString());
-                verdicts.add(FileVerdict.NEEDED);
-                isPassComplete = false;
-            }
+            verdicts.add(reduce(file, writes));
             if (isStopped || lane.nanoTime() - startedAt >= STEP_NANOS) {
                 break;
             }
         }
-        schedule(0, () -> endStep(verdicts));
+        schedule(0, () -> endStep(verdicts, writes.includesRegisters()));
     }
 
-    private void endStep(List<FileVerdict> verdicts) throws IOException {
-        for (FileVerdict verdict : verdicts) {
-            Path file = files.remove();
-            hasNeededFile |= verdict == FileVerdict.NEEDED;
-            if (verdict == FileVerdict.REDUNDANT) {
-                redundant.add(file);
+    private FileVerdict reduce(Path file, ReplicatedWrites writes) {
+        try {
+            return DatabaseFile.reduce(file, (space, key, value) -> {
+                if (isStopped) {
+                    throw new CancellationException("the node has stopped");
+                }
+                return writes.include(space, key, value);
+            });
+        } catch (IOException | RuntimeException e) {
+            isPassComplete = false;
+            // An operator may have deleted the file.
+            if (!isStopped && !Files.notExists(file)) {
+                LOG.warn("{} cannot be examined, so it is kept for now: {}", file, e.toString());
             }
+            return FileVerdict.NEEDED;
+        }
+    }
+
+    private void endStep(List<FileVerdict> verdicts, boolean includesRegisters) throws IOException {
+        for (FileVerdict verdict : verdicts) {
+            files.remove();
+            // Unreadable bytes may be those of registers.
+            hasNeededFile |=
+                    verdict == FileVerdict.NEEDED || (verdict == FileVerdict.PARTLY_UNREADABLE && !includesRegisters);
         }
         if (files.isEmpty()) {
-            endDatabase(databases.remove().path());
+            Path database = databases.remove().path();
+            if (!hasNeededFile) {
+                LOG.info("Deleting the damaged database {}, whose data the other members have", database);
+                replacement.discard(database);
+            }
         }
         if (databases.isEmpty()) {
-            completePasses += isPassComplete ? 1 : 0;
-            nextPassAt = lane.nanoTime() + (POLL_NANOS << Math.min(++passes, MAX_PAUSE_DOUBLINGS));
+            passes.endPass(lane.nanoTime(), isPassComplete);
         }
         poll();
-    }
-
-    private void endDatabase(Path database) throws IOException {
-        if (!hasNeededFile) {
-            LOG.info("Deleting the damaged database {}, whose data the other members have", database);
-            redundant.clear();
-            replacement.discard(database);
-        } else if (passes == PASSES_BEFORE_WARNING - 1) {
-            LOG.warn(
-                    "The files in {} may have writes that no other member has, so they are kept. Delete them when you do not need them",
-                    database.getParent());
-        }
     }
 }

@@ -174,7 +174,8 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
                 address,
                 resources.lanes().data().size(),
                 requests,
-                () -> Optional.ofNullable(shutdown.reason()).map(StopReason::message));
+                () -> Optional.ofNullable(shutdown.reason()).map(StopReason::message),
+                supervisor::purgeObstacle);
     }
 
     private AccessGate gate() {

@@ -96,7 +96,7 @@ final class NodeSupervisor {
         this.replacement = resources
                 .replacement()
                 .map(own -> new ReplacementMonitor(
-                        own, node, lane, threads.named("cleanup"), damage -> onDamaged(own, damage)));
+                        own, node, lane, platform, threads.named("cleanup"), damage -> onDamaged(own, damage)));
     }
 
     /** @throws StartFailedException if the protocol cannot start; the node is then closed */
@@ -117,6 +117,11 @@ final class NodeSupervisor {
 
     CompletionStage<Whorl> ready() {
         return ready.minimalCompletionStage();
+    }
+
+    /** See {@link DamagedFileCleanup#purgeObstacle}. */
+    Optional<String> purgeObstacle() {
+        return replacement.flatMap(ReplacementMonitor::purgeObstacle);
     }
 
     /** See {@link EmbeddedNode#awaitReady}. */

@@ -9,6 +9,7 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.host.SelfReplacement;
+import io.whorl.internal.platform.Platform;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
@@ -40,11 +41,16 @@ final class ReplacementMonitor {
     private volatile boolean started;
 
     ReplacementMonitor(
-            SelfReplacement replacement, Node node, Lane lane, ThreadFactory threads, Consumer<StorageException> stop) {
+            SelfReplacement replacement,
+            Node node,
+            Lane lane,
+            Platform platform,
+            ThreadFactory threads,
+            Consumer<StorageException> stop) {
         this.replacement = replacement;
         this.node = node.monitor();
         this.survey = node.dataReports().survey();
-        this.cleanup = new DamagedFileCleanup(replacement, node, lane, threads);
+        this.cleanup = new DamagedFileCleanup(replacement, node, lane, platform, threads);
         this.lane = lane;
         this.stop = stop;
     }
@@ -64,6 +70,11 @@ final class ReplacementMonitor {
         if (started && isClosedByApplication) {
             replacement.suspendHandOver();
         }
+    }
+
+    /** See {@link DamagedFileCleanup#purgeObstacle}. */
+    Optional<String> purgeObstacle() {
+        return cleanup.purgeObstacle();
     }
 
     private void noteState() {

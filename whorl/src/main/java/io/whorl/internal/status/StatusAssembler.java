@@ -45,9 +45,15 @@ import java.util.TreeSet;
  * @param address the address at which other nodes reach it
  * @param lanes the number of data lanes
  * @param stopped why the node has stopped, if it has
+ * @param damagedFiles why files of a damaged database are kept, if any are
  */
 record StatusAssembler(
-        NodeMonitor node, MoveProgressMeter moveMeter, Address address, int lanes, Optional<String> stopped) {
+        NodeMonitor node,
+        MoveProgressMeter moveMeter,
+        Address address,
+        int lanes,
+        Optional<String> stopped,
+        Optional<String> damagedFiles) {
 
     NodeStatus of(Collection<LaneStatus> reports) {
         Optional<ClusterState> state = node.state();
@@ -101,7 +107,8 @@ record StatusAssembler(
                 node.purgeObstacle()
                         .or(() -> reports.stream()
                                 .flatMap(report -> report.sweepObstacle().stream())
-                                .findFirst()));
+                                .findFirst())
+                        .or(() -> damagedFiles));
     }
 
     private List<DataLoss> losses(Optional<ClusterState> state, Collection<LaneStatus> reports) {

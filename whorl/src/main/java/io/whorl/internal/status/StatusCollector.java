@@ -36,10 +36,12 @@ public final class StatusCollector {
     private final int lanes;
     private final RequestDispatcher requests;
     private final Supplier<Optional<String>> stopped;
+    private final Supplier<Optional<String>> damagedFiles;
 
     /**
      * @param lanes the number of data lanes
      * @param stopped supplies why the node has stopped, if it has
+     * @param damagedFiles supplies why files of a damaged database are kept, if any are
      */
     public StatusCollector(
             NodeMonitor node,
@@ -48,7 +50,8 @@ public final class StatusCollector {
             Address address,
             int lanes,
             RequestDispatcher requests,
-            Supplier<Optional<String>> stopped) {
+            Supplier<Optional<String>> stopped,
+            Supplier<Optional<String>> damagedFiles) {
         this.node = node;
         this.moveMeter = moveMeter;
         this.gateway = gateway;
@@ -56,6 +59,7 @@ public final class StatusCollector {
         this.lanes = lanes;
         this.requests = requests;
         this.stopped = stopped;
+        this.damagedFiles = damagedFiles;
     }
 
     /** Collects the status, blocking until the lanes have responded or timed out. */
@@ -129,6 +133,6 @@ public final class StatusCollector {
     }
 
     private NodeStatus of(Queue<LaneStatus> reports) {
-        return new StatusAssembler(node, moveMeter, address, lanes, stopped.get()).of(reports);
+        return new StatusAssembler(node, moveMeter, address, lanes, stopped.get(), damagedFiles.get()).of(reports);
     }
 }
