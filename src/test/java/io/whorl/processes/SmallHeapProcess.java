@@ -9,7 +9,9 @@ import io.whorl.WhorlBuilder;
 import io.whorl.WhorlClient;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.CodecException;
 import io.whorl.api.OverloadedException;
+import io.whorl.api.PartialFailureException;
 import io.whorl.api.Registers;
 import io.whorl.api.View;
 import io.whorl.api.ViewTooLargeException;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -47,6 +50,7 @@ final class SmallHeapProcess {
             switch (arguments[0]) {
                 case "callbacks" -> slowCallbacks(directory);
                 case "views" -> manyViews(directory);
+                case "putAll" -> largeMap(directory);
                 default -> throw new IllegalArgumentException(arguments[0]);
             }
             System.out.println("passed");
@@ -79,6 +83,36 @@ final class SmallHeapProcess {
         List<Runnable> previous = delayed;
         delayed = next;
         return previous;
+    }
+
+    private static void largeMap(Path directory) {
+        TreeMap<Integer, byte[]> map = new TreeMap<>();
+        IntStream.range(0, 6_500).forEach(key -> map.put(key, new byte[10_000]));
+        byte[] last = map.lastEntry().getValue();
+        AtomicInteger encodings = new AtomicInteger();
+        Codec<byte[]> unreliable = Codec.of(
+                value -> {
+                    if (value == last && encodings.incrementAndGet() != 2) {
+                        throw new IllegalStateException("only the second attempt succeeds");
+                    }
+                    return value;
+                },
+                bytes -> bytes);
+        try (Whorl node = node(directory).start()) {
+            Bucket<Integer, byte[]> files = node.bucket("files", Codec.int32(), unreliable);
+
+            assertThatThrownBy(() -> files.async().putAll(map).join())
+                    .hasCauseInstanceOf(OverloadedException.class)
+                    .hasMessageContaining("smaller maps");
+            assertThatThrownBy(() -> files.putAll(map)).isInstanceOf(CodecException.class);
+            assertThat(files.get(0)).isEmpty();
+
+            assertThatThrownBy(() -> files.putAll(map))
+                    .isInstanceOfSatisfying(
+                            PartialFailureException.class,
+                            e -> assertThat(e.failures()).hasSize(1));
+            assertThat(map.keySet()).filteredOn(key -> files.get(key).isEmpty()).containsExactly(map.lastKey());
+        }
     }
 
     private static void slowCallbacks(Path directory) {

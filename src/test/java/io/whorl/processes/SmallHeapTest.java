@@ -32,6 +32,11 @@ class SmallHeapTest {
     }
 
     @Test
+    void a_map_of_half_the_heap_is_written_or_rejected() throws Exception {
+        run("putAll");
+    }
+
+    @Test
     void views_and_near_caches_share_the_heap() throws Exception {
         run("views");
     }

@@ -68,7 +68,10 @@ public interface AsyncBucket<K, V> {
         return DefaultBulkMethods.getAll(this, keys);
     }
 
-    /** Asynchronous form of {@link Bucket#putAll}. */
+    /**
+     * Asynchronous form of {@link Bucket#putAll}. It copies the values, and may fail with an {@link OverloadedException} if
+     * they take more than a quarter of the heap.
+     */
     default CompletableFuture<Void> putAll(Map<? extends K, ? extends V> entries) {
         return DefaultBulkMethods.putAll(this, entries);
     }

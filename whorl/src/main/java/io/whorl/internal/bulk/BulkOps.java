@@ -17,12 +17,10 @@ import io.whorl.internal.nearcache.CachedAccess;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntFunction;
@@ -104,25 +102,23 @@ public final class BulkOps<K, V> {
                         view.submit(node, new ReadRequest(keys.apply(index)), view.reading(nanos), callback));
     }
 
-    /** If several keys encode to the same bytes, the last entry wins, as it would with sequential puts. */
-    public PreparedOp<Void> putAll(Map<? extends K, ? extends V> entries) {
+    /** @param isBlocking true if the caller waits for the operation, which may then use the values until its end */
+    public PreparedOp<Void> putAll(Map<? extends K, ? extends V> entries, boolean isBlocking) {
         KeyList<K> list = new KeyList<>(view.encoding());
-        List<Mutation> puts = new ArrayList<>();
-        Objects.requireNonNull(entries, "entries").forEach((key, value) -> {
-            int index = list.add(key);
-            Mutation put = view.put(value);
-            if (index == puts.size()) {
-                puts.add(put);
-            } else {
-                puts.set(index, put);
-            }
-        });
-        return writes(RequestKind.PUT, list, puts);
+        BulkPuts<K, V> puts = new BulkPuts<>(view, list, isBlocking);
+        Objects.requireNonNull(entries, "entries").forEach(puts::add);
+        return writes(RequestKind.PUT, list, puts.keptBytes(), puts);
     }
 
     public PreparedOp<Void> deleteAll(Collection<? extends K> keys) {
         KeyList<K> list = list(keys);
-        return writes(RequestKind.DELETE, list, Collections.nCopies(list.requestCount(), view.delete()));
+        Mutation delete = view.delete();
+        return writes(
+                RequestKind.DELETE,
+                list,
+                0,
+                (node, index, nanos, callback) ->
+                        view.submit(node, view.writeRequest(list.bytes(index), delete), view.writing(nanos), callback));
     }
 
     private KeyList<K> list(Collection<? extends K> keys) {
@@ -131,20 +127,14 @@ public final class BulkOps<K, V> {
         return list;
     }
 
-    private PreparedOp<Void> writes(RequestKind kind, KeyList<K> list, List<Mutation> mutations) {
+    private PreparedOp<Void> writes(
+            RequestKind kind, KeyList<K> list, long valueBytes, BulkSender.KeySender<WriteResult> sender) {
         BulkSender<WriteResult> writes = new BulkSender<>(
                 view.requests(),
                 kind,
                 list.requestCount(),
                 timeout(list.requestCount(), view.writing().timeout().isPresent(), view.writeNanos()),
-                (node, index, nanos, callback) -> view.submit(
-                        node,
-                        view.writeRequest(list.bytes(index), mutations.get(index)),
-                        view.writing(nanos),
-                        callback));
-        long valueBytes = mutations.stream()
-                .mapToLong(write -> write.isDelete() ? 0 : write.value().length)
-                .sum();
+                sender);
         return new PerKeyOp<>(writes.holding(valueBytes), () -> checkWrites(list, writes));
     }
 

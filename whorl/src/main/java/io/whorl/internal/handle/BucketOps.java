@@ -174,8 +174,9 @@ final class BucketOps<K, V> {
         return Op.countedPerKey(view.requests(), RequestKind.GET, () -> new BulkOps<>(view).getAll(keys));
     }
 
-    Op<Void> putAll(Map<? extends K, ? extends V> entries) {
-        return Op.countedPerKey(view.requests(), RequestKind.PUT, () -> new BulkOps<>(view).putAll(entries));
+    Op<Void> putAll(Map<? extends K, ? extends V> entries, boolean isBlocking) {
+        return Op.countedPerKey(
+                view.requests(), RequestKind.PUT, () -> new BulkOps<>(view).putAll(entries, isBlocking));
     }
 
     Op<Void> deleteAll(Collection<? extends K> keys) {

@@ -35,7 +35,7 @@ final class SetOps<K, E> {
         Objects.requireNonNull(key, "key");
         Map<CompositeKey<K, E>, byte[]> entries = new LinkedHashMap<>();
         Objects.requireNonNull(elements, "elements").forEach(element -> entries.put(member(key, element), NOTHING));
-        return new BucketOps<>(view).putAll(entries);
+        return new BucketOps<>(view).putAll(entries, false);
     }
 
     Op<Void> remove(K key, E element) {

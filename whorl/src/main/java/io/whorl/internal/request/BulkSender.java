@@ -88,6 +88,13 @@ public final class BulkSender<T> {
     /** Sends one of the requests. */
     public interface KeySender<T> {
         void send(Gateway node, int index, long nanos, Callback<T> callback);
+
+        /**
+         * Called before each {@link #send}, on the same thread.
+         *
+         * @throws WhorlException to fail the request instead
+         */
+        default void prepare(int index) {}
     }
 
     private record RejectedKey(int index, long retryNanos) {}
@@ -293,6 +300,12 @@ public final class BulkSender<T> {
 
     private void sendNext(long nanos) {
         KeyCallback keyCallback = new KeyCallback(takeNextIndex());
+        try {
+            sender.prepare(keyCallback.index);
+        } catch (WhorlException e) {
+            outcomes.set(keyCallback.index, e);
+            return;
+        }
         window.begin();
         requests.sendDirect((node, callback) -> sender.send(node, keyCallback.index, nanos, callback), keyCallback);
     }
