@@ -272,6 +272,7 @@ public interface Bucket<K, V> {
      * Returns the stored index on a field of this bucket's JSON values, and creates it, cluster-wide, if it is missing.
      * Every instance of an application can call this method at startup. The nodes index the existing values in the
      * background; see {@link Index#awaitBuilt}. For an index that this process knows, the call sends no request.
+     * If existing values have no term, the nodes log a warning; {@link Index#countWithoutTerm} counts such values.
      *
      * @throws IllegalArgumentException if this handle's codec encrypts the values, or is a built-in binary one such as
      *     {@link Codec#int64}
@@ -293,7 +294,10 @@ public interface Bucket<K, V> {
         throw new UnsupportedOperationException(getClass().getName() + " does not support indexes");
     }
 
-    /** Returns the fields that have an index, oldest first, including those that other processes have created. */
+    /**
+     * Returns the fields that have an index, oldest first, including those that other processes have created. Pass one to
+     * {@link #index} to learn its {@linkplain Index#progress progress}, or {@linkplain Index#countWithoutTerm what it misses}.
+     */
     default List<IndexField<?>> indexes() {
         throw new UnsupportedOperationException(getClass().getName() + " does not support indexes");
     }

@@ -72,4 +72,13 @@ public interface Index<T, K, V> {
      * @throws IllegalArgumentException if the timeout is negative
      */
     void awaitBuilt(Duration timeout);
+
+    /**
+     * Returns the number of keys that no query of this index finds, because their values {@linkplain IndexField have no term}.
+     * The bounds of this index do not matter, and it need not be built. The method reads all values of the bucket without
+     * decoding them, and blocks and fails like {@link Bucket#scan}.
+     */
+    default long countWithoutTerm() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot count the values without a term");
+    }
 }

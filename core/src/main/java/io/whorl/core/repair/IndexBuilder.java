@@ -48,6 +48,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
     private final Runnable countValueWithoutTerm;
     private final long maxFilterBytes;
     private final SkippedContentWarning skippedContent = new SkippedContentWarning();
+    private final MissedValuesWarning missedValues = new MissedValuesWarning();
 
     /** The replicas that have an index to build or a filter to fill. */
     private final TreeMap<ReplicaId, Replica> pending = new TreeMap<>();
@@ -163,7 +164,9 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
 
     /** The step queues behind the waiting requests, which a timer alone would overtake. */
     private void scheduleStep() {
-        if (!scheduled && !pending.isEmpty()) {
+        if (pending.isEmpty()) {
+            missedValues.onBuildsEnded(shard.state());
+        } else if (!scheduled) {
             scheduled = true;
             long pause = throttle.pauseNanos();
             long whileBusy = needsBuild(pending.firstEntry().getValue()) ? Math.max(0, pause - lastStepNanos) : 0;
@@ -212,7 +215,10 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
     private void advance(Replica replica) {
         ReplicaMaintenance maintenance = replica.maintenance();
         if (needsBuild(replica)) {
-            paused = !maintenance.buildIndex(MAX_RECORDS_PER_STEP, throttle.stepBytes());
+            paused = !maintenance.buildIndex(
+                    MAX_RECORDS_PER_STEP,
+                    throttle.stepBytes(),
+                    index -> missedValues.onMissed(replica.id().bucket(), index));
         } else {
             long before = maintenance.termFilterBytes();
             maintenance.fillTermFilter(CandidateRange.MAX_ENTRIES, throttle.stepBytes(), availableFilterBytes);

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
@@ -222,12 +223,16 @@ public final class ReplicaMaintenance {
         return store.fieldIndexes().unbuilt();
     }
 
-    /** Adds the next records, up to about {@code maxBytes} bytes, to an unbuilt index. Returns false if there is no space. */
-    public boolean buildIndex(int maxRecords, int maxBytes) {
+    /**
+     * Adds the next records, up to about {@code maxBytes} bytes, to an unbuilt index. Returns false if there is no space.
+     *
+     * @param onMissed receives the number of the index for each value that has no term
+     */
+    public boolean buildIndex(int maxRecords, int maxBytes, LongConsumer onMissed) {
         if (!store.fieldIndexes().hasSpaceToBuild()) {
             return false;
         }
-        steps.run(() -> store.fieldIndexes().build(maxRecords, maxBytes));
+        steps.run(() -> store.fieldIndexes().build(maxRecords, maxBytes, onMissed));
         store.changed();
         return true;
     }

@@ -13,8 +13,11 @@ import io.whorl.core.field.TermCodec;
 import io.whorl.core.message.CandidateRange;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.TransientFailures;
+import io.whorl.internal.scan.BucketScanSource;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** The handle of an index, with the bounds that the caller has set. */
 record IndexHandle<T, K, V>(IndexField<T> field, IndexQuery<K, V> query) implements Index<T, K, V> {
@@ -45,6 +48,16 @@ record IndexHandle<T, K, V>(IndexField<T> field, IndexQuery<K, V> query) impleme
     @Override
     public Scan<K, V> scan() {
         return IndexScan.of(query);
+    }
+
+    @Override
+    public long countWithoutTerm() {
+        IndexQuery<K, V> unbounded =
+                IndexQuery.all(query.view(), query.partitions().size(), query.index());
+        try (Stream<Map.Entry<K, Boolean>> isMissed =
+                BucketScanSource.scan(query.view(), (key, result) -> unbounded.match(key, result) == null).stream()) {
+            return isMissed.filter(Map.Entry::getValue).count();
+        }
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The {@linkplain FieldIndex indexes on JSON fields} of one replica. Every change of a record's values must pass
@@ -190,8 +191,12 @@ public final class FieldIndexes {
         return storage.reserve().map(memory -> !memory.isNearlyFull()).orElseGet(storage::hasSpace);
     }
 
-    /** Continues the build of the oldest unbuilt index. No change may be staged. */
-    public void build(int maxRecords, int maxBytes) {
+    /**
+     * Continues the build of the oldest unbuilt index. No change may be staged.
+     *
+     * @param onMissed receives the number of the index for each value that has no term
+     */
+    public void build(int maxRecords, int maxBytes, LongConsumer onMissed) {
         if (indexes.stream().allMatch(FieldIndex::isBuilt)) {
             indexes.stream()
                     .filter(FieldIndex::mayLackTerms)
@@ -202,7 +207,10 @@ public final class FieldIndexes {
         indexes.stream()
                 .filter(index -> !index.isBuilt())
                 .findFirst()
-                .ifPresent(index -> index.build(records, maxRecords, maxBytes, this::hasSpaceToBuild, onNoTerm));
+                .ifPresent(index -> index.build(records, maxRecords, maxBytes, this::hasSpaceToBuild, () -> {
+                    onNoTerm.run();
+                    onMissed.accept(index.number());
+                }));
     }
 
     /** Returns the heap size of the {@linkplain TermFilter filters}. */
