@@ -15,11 +15,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the transaction of a client without the right to write makes no change fail. */
+/** Tests that the transaction of a client without the right to write commits, and makes no change fail. */
 @Tag("slow")
 class ReservationAccessTest {
     private static WhorlBuilder builder(TestAuthority authority, String name) {
@@ -30,7 +31,7 @@ class ReservationAccessTest {
     }
 
     @Test
-    void a_change_takes_effect_while_a_reader_keeps_renewing_its_reservation(@TempDir Path directory) {
+    void changes_overtake_the_reservations_of_a_reader_which_commits_nevertheless(@TempDir Path directory) {
         TestAuthority authority = new TestAuthority(directory, "bank");
         Path access = authority.write("access", "report read accounts");
         try (Whorl node = builder(authority, "node")
@@ -46,15 +47,16 @@ class ReservationAccessTest {
 
             LoadPacer pacer = new LoadPacer(Duration.ofMillis(500));
             AtomicBoolean isOvertaken = new AtomicBoolean();
+            AtomicInteger runs = new AtomicInteger();
 
             long seen = report.transact(tx -> {
                 long balance = tx.get(readOnly, "alice").orElse(0L);
                 tx.get(readOnly, "bob");
-                if (balance < 2) {
+                if (runs.incrementAndGet() <= 2) {
                     // The first change causes a conflict, so the second one meets a reservation.
                     CompletableFuture<?> change = accounts.async().update("alice", old -> old.orElse(0L) + 1);
                     for (int i = 0; !change.isDone() && i < 90; i++) {
-                        tx.get(readOnly, "other-" + i); // keeps the body from counting as stalled
+                        tx.get(readOnly, "other-" + runs + "-" + i); // keeps the body from counting as stalled
                         pacer.afterRequest();
                     }
                     isOvertaken.set(change.isDone());
@@ -65,6 +67,14 @@ class ReservationAccessTest {
 
             assertThat(seen).isEqualTo(2);
             assertThat(isOvertaken).isTrue();
+
+            long seenDespiteChanges = report.transact(tx -> {
+                long balance = tx.get(readOnly, "alice").orElseThrow();
+                accounts.update("alice", old -> old.orElseThrow() + 1);
+                return balance + tx.get(readOnly, "bob").orElse(0L);
+            });
+
+            assertThat(seenDespiteChanges).isEqualTo(3);
         }
     }
 }

@@ -22,6 +22,7 @@ final class BufferedTransaction implements Transaction {
     private static final int REPEATED_READS_BEFORE_CHECK = 64;
 
     private final TransactionRequests requests;
+    private final TransactionSnapshot snapshot;
     private final Thread owner = Thread.currentThread();
     private final Map<RegisterAddress, UsedRegister> used = new TreeMap<>();
     private boolean ended;
@@ -29,8 +30,9 @@ final class BufferedTransaction implements Transaction {
     private long nextCheck = REPEATED_READS_BEFORE_CHECK;
     private boolean isStale;
 
-    BufferedTransaction(TransactionRequests requests) {
+    BufferedTransaction(TransactionRequests requests, TransactionSnapshot snapshot) {
         this.requests = requests;
+        this.snapshot = snapshot;
     }
 
     /** Ends the run, and returns the registers that it has used, in ascending order. */
@@ -49,22 +51,29 @@ final class BufferedTransaction implements Transaction {
     public <K, V> Map<K, V> getAll(Registers<K, V> registers, Collection<? extends K> keys) {
         RegisterOps<K, V> ops = open(registers);
         Map<K, RegisterAddress> addresses = new LinkedHashMap<>();
-        Map<RegisterAddress, UsedRegister> unread = new TreeMap<>();
+        Map<RegisterAddress, UsedRegister> added = new TreeMap<>();
         for (K key : Objects.requireNonNull(keys, "keys")) {
             RegisterAddress address =
                     RegisterAddress.of(ops.bucket().number(), ops.encoding().key(key));
             addresses.put(key, address);
             if (!used.containsKey(address)) {
-                unread.put(address, new UsedRegister(ops.bucket(), address.key().bytes()));
-                requireCapacity(unread.size());
+                added.put(
+                        address,
+                        snapshot.find(address)
+                                .orElseGet(() -> new UsedRegister(
+                                        ops.bucket(), address.key().bytes())));
+                requireCapacity(added.size());
             }
         }
-        if (unread.isEmpty()) {
+        if (added.isEmpty()) {
             onRepeatedRead();
         }
-        requireSpace(unread.values().stream().mapToLong(UsedRegister::bytes).sum());
-        requests.read(List.copyOf(unread.values()));
-        used.putAll(unread);
+        requireSpace(added.values().stream().mapToLong(UsedRegister::bytes).sum());
+        List<UsedRegister> unread =
+                added.values().stream().filter(register -> !register.wasRead()).toList();
+        requests.read(unread);
+        snapshot.extend(unread);
+        used.putAll(added);
 
         Map<K, V> values = new LinkedHashMap<>();
         addresses.forEach((key, address) -> {
@@ -81,7 +90,7 @@ final class BufferedTransaction implements Transaction {
         requests.requireMayContinue();
         if (!isStale && ++repeatedReads == nextCheck) {
             nextCheck *= 2;
-            isStale = !requests.validate(List.copyOf(used.values()));
+            isStale = !snapshot.covers(used.values()) && !requests.validate(List.copyOf(used.values()));
         }
         if (isStale) {
             throw new ConcurrentModificationException(

@@ -28,11 +28,13 @@ public final class TransactionRunner {
 
     private final Platform platform;
     private final TransactionRequests requests;
+    private final TransactionSnapshot snapshot;
     private int conflicts;
 
     private TransactionRunner(Platform platform, TransactionRequests requests) {
         this.platform = platform;
         this.requests = requests;
+        this.snapshot = new TransactionSnapshot(requests);
     }
 
     /** Runs a transaction on the calling thread. It counts as one update in the request metrics, and its reads as gets. */
@@ -71,7 +73,7 @@ public final class TransactionRunner {
         for (boolean isFirstRun = true; ; isFirstRun = false) {
             long startedAt = platform.nanoTime();
             requests.onRun();
-            BufferedTransaction transaction = new BufferedTransaction(requests);
+            BufferedTransaction transaction = new BufferedTransaction(requests, snapshot);
             R result;
             try {
                 result = body.apply(transaction);
@@ -90,7 +92,8 @@ public final class TransactionRunner {
                 requireTimeForAttempt();
                 continue;
             }
-            if (!transaction.isStale() && requests.commit(used, conflicts > 0, !isFirstRun)) {
+            if (!transaction.isStale()
+                    && (snapshot.covers(used) || requests.commit(used, conflicts > 0, !isFirstRun))) {
                 return result;
             }
             onConflict(used, platform.nanoTime() - startedAt);
@@ -100,7 +103,7 @@ public final class TransactionRunner {
     /** Returns false if the body may have thrown only because it saw values that never existed together. */
     private boolean isJustified(Throwable thrown, List<UsedRegister> used) {
         try {
-            return requests.isReadFailure(thrown) || requests.validate(used);
+            return requests.isReadFailure(thrown) || snapshot.covers(used) || requests.validate(used);
         } catch (WhorlException e) {
             if (e != thrown) {
                 e.addSuppressed(thrown);
@@ -117,8 +120,18 @@ public final class TransactionRunner {
         }
     }
 
-    /** Gives up if another attempt would hardly fit, because a commit that meets the deadline has an unknown outcome. */
+    /** Prepares the next run. A snapshot that meets a change counts as an attempt, and is repeated without the body. */
     private void onConflict(List<UsedRegister> used, long attemptNanos) {
+        requests.onConflict(used, attemptNanos);
+        snapshot.onConflict(used);
+        awaitNextAttempt(attemptNanos);
+        for (long startedAt = platform.nanoTime(); !snapshot.tryTake(); startedAt = platform.nanoTime()) {
+            awaitNextAttempt(platform.nanoTime() - startedAt);
+        }
+    }
+
+    /** Gives up if another attempt would hardly fit, because a commit that meets the deadline has an unknown outcome. */
+    private void awaitNextAttempt(long attemptNanos) {
         conflicts++;
         long spareNanos = requests.remainingNanos() - Math.min(MAX_BACKOFF_NANOS, 2 * attemptNanos);
         if (spareNanos <= 0) {
@@ -127,8 +140,6 @@ public final class TransactionRunner {
                             + " met other changes of the registers, or a backup. Reduce the number of callers that change the same"
                             + " registers, make the body faster, or raise the timeout");
         }
-
-        requests.onConflict(used, attemptNanos);
         if (conflicts > CONFLICTS_WITHOUT_BACKOFF) {
             Backoff backoff = Backoff.upToFactor(Math.max(MIN_BACKOFF_NANOS, attemptNanos), MAX_BACKOFF_FACTOR);
             long limit = Math.min(MAX_BACKOFF_NANOS, backoff.delayAfter(conflicts - CONFLICTS_WITHOUT_BACKOFF));

@@ -1,0 +1,147 @@
+package io.whorl.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.api.Codec;
+import io.whorl.api.Registers;
+import io.whorl.api.Transaction;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.VirtualTime;
+import io.whorl.testkit.simulation.product.World;
+import java.time.Duration;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** Tests on virtual time bodies that only read, and are so slow that each run loses its reservations to a writer. */
+class ReadOnlyTransactionTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    private SimulatedCluster cluster;
+    private Registers<String, Long> log;
+    private int runs;
+
+    private void run(World.Task script) {
+        VirtualTime.run(world -> {
+            cluster = world.cluster("logs")
+                    .options(config -> config.with(NodeOptions.PARTITIONS, 2))
+                    .start();
+            log = cluster.node(0).registers("log", Codec.utf8(), Codec.int64());
+            cluster.awaitReady();
+            append();
+            script.run();
+        });
+    }
+
+    /** Gives four registers the next number. Inside a body, it returns when the body's reservations have ended. */
+    private void append() {
+        cluster.node(1).transact(TIMEOUT, tx -> {
+            long next = read(tx, "head") + 1;
+            for (String key : new String[] {"head", "copy-0", "copy-1", "entry-" + next}) {
+                tx.put(log, key, next);
+            }
+            return null;
+        });
+    }
+
+    private long read(Transaction tx, String key) {
+        return tx.get(log, key).orElse(0L);
+    }
+
+    private long transact(Function<Transaction, Long> body) {
+        runs = 0;
+        return cluster.node(0).transact(TIMEOUT, tx -> {
+            runs++;
+            return body.apply(tx);
+        });
+    }
+
+    @Test
+    void the_second_run_commits_however_often_it_repeats_its_reads() {
+        run(() -> {
+            long difference = transact(tx -> {
+                long head = read(tx, "head");
+                append();
+                for (int i = 0; i < 100; i++) {
+                    read(tx, "copy-0");
+                }
+                return head - read(tx, "copy-0");
+            });
+
+            assertThat(difference).isZero();
+            assertThat(runs).isEqualTo(2);
+        });
+    }
+
+    @Test
+    void the_exception_of_the_second_run_reaches_the_caller() {
+        run(() -> assertThatThrownBy(() -> transact(tx -> {
+                    long head = read(tx, "head");
+                    append();
+                    throw new IllegalStateException(head + " and " + read(tx, "copy-0"));
+                }))
+                .hasMessage("2 and 2"));
+    }
+
+    @Test
+    void a_body_that_alternates_between_registers_commits_when_it_has_read_them_all() {
+        run(() -> {
+            long difference = transact(tx -> {
+                long head = read(tx, "head");
+                append();
+                return head - read(tx, "copy-" + head % 2);
+            });
+
+            assertThat(difference).isZero();
+            assertThat(runs).isEqualTo(3);
+        });
+    }
+
+    @Test
+    void a_body_that_begins_with_a_new_register_each_time_commits_in_its_third_run() {
+        run(() -> {
+            long entry = transact(tx -> {
+                long newest = read(tx, "entry-" + read(tx, "head"));
+                append();
+                return newest;
+            });
+
+            assertThat(entry).isEqualTo(3);
+        });
+    }
+
+    @Test
+    void a_register_that_is_read_after_a_change_does_not_join_the_snapshot() {
+        run(() -> {
+            long beyondHead = transact(tx -> {
+                long head = read(tx, "head");
+                if (runs <= 3) {
+                    append();
+                }
+                return read(tx, "entry-" + (head + 1));
+            });
+
+            assertThat(beyondHead).isZero();
+            assertThat(runs).isEqualTo(4);
+        });
+    }
+
+    @Test
+    void a_run_that_writes_what_it_has_read_from_the_snapshot_is_validated() {
+        run(() -> {
+            transact(tx -> {
+                long sum = read(tx, "head") + read(tx, "sum");
+                if (runs > 1) {
+                    tx.put(log, "sum", sum);
+                }
+                if (runs < 3) {
+                    append();
+                }
+                return sum;
+            });
+
+            assertThat(log.asMap()).containsEntry("sum", 3L);
+        });
+    }
+}

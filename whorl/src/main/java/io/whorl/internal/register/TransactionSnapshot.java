@@ -1,0 +1,80 @@
+package io.whorl.internal.register;
+
+import io.whorl.api.Transaction;
+import io.whorl.core.transaction.RegisterAddress;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Values of registers that existed together at one instant during a call of {@code transact}. A run that reads only these, and
+ * writes nothing, takes effect at that instant. It needs no validation, so it commits even if it loses its reservations.
+ *
+ * <p>The snapshot is empty unless the previous run has only read. Confined to the transaction's thread.
+ */
+final class TransactionSnapshot {
+    private final TransactionRequests requests;
+    private final Map<RegisterAddress, UsedRegister> registers = new TreeMap<>();
+    private int readOnlyConflicts;
+    private boolean isExtensible;
+
+    TransactionSnapshot(TransactionRequests requests) {
+        this.requests = requests;
+    }
+
+    /**
+     * Chooses the registers for the next run: those of the failed run, and then those of earlier ones, because the body may
+     * alternate between them. {@link #tryTake} must succeed before that run begins.
+     */
+    void onConflict(List<UsedRegister> used) {
+        List<UsedRegister> known =
+                Stream.concat(used.stream(), registers.values().stream()).toList();
+        registers.clear();
+        isExtensible = false;
+        if (used.stream().anyMatch(UsedRegister::isChanged)) {
+            return;
+        }
+        for (UsedRegister register : known) {
+            if (registers.size() < Transaction.MAX_REGISTERS) {
+                registers.putIfAbsent(register.address(), new UsedRegister(register.bucket(), register.key()));
+            }
+        }
+        // Extending helps a body that is slow after its last read, but doubles the time of its reads. So the runs take
+        // turns.
+        isExtensible = ++readOnlyConflicts % 2 == 0;
+    }
+
+    /** Reads all registers twice, and returns false if one has changed in between. */
+    boolean tryTake() {
+        List<UsedRegister> all = List.copyOf(registers.values());
+        requests.read(all);
+        return requests.validate(all);
+    }
+
+    Optional<UsedRegister> find(RegisterAddress address) {
+        return Optional.ofNullable(registers.get(address));
+    }
+
+    /** Tries to add registers that the body has just read. That moves the snapshot's instant to the present. */
+    void extend(List<UsedRegister> added) {
+        if (isExtensible && !added.isEmpty()) {
+            List<UsedRegister> all = new ArrayList<>(registers.values());
+            all.addAll(added);
+            isExtensible = requests.validate(all);
+            if (isExtensible) {
+                added.forEach(register -> registers.put(register.address(), register));
+            }
+        }
+    }
+
+    /** Returns true if a run has changed nothing, and has all its values from this snapshot. */
+    boolean covers(Collection<UsedRegister> used) {
+        return !registers.isEmpty()
+                && used.stream()
+                        .allMatch(register -> !register.isChanged() && registers.get(register.address()) == register);
+    }
+}
