@@ -32,8 +32,8 @@ import java.util.function.Consumer;
  *       next plain change overtakes the younger transactions, so that they cannot starve its caller.
  * </ul>
  *
- * <p>A client that may not write the register gets a <em>weak</em> reservation. It holds up only the callers that arrive after it,
- * and ends when one of them has used a quarter of its timeout.
+ * <p>A client that may not write the register gets a <em>weak</em> reservation. A transaction ignores it after half
+ * of its own timeout, and a plain change ends it after a quarter.
  *
  * <p>A reservation ends when its transaction changes the register or releases it, or when it is not renewed. It only delays
  * requests and fails attempts, so safety does not depend on it, and a new writer starts without reservations.
@@ -130,6 +130,9 @@ public final class RegisterReservations {
         boolean isExclusive;
         boolean isWeak;
         long endsAt;
+
+        /** From this time on, the transaction ignores weak reservations. */
+        long passesWeakAt;
     }
 
     private static final class WaitingRequest {
@@ -174,6 +177,7 @@ public final class RegisterReservations {
                 reservation = new Reservation();
                 reservation.arrival = arrivals++;
                 reservation.endsAt = context.now() + leaseNanos(request);
+                reservation.passesWeakAt = context.now() + weakWaitNanos(request);
                 byPriority.put(priority, reservation);
                 scheduleExpiry(priority, reservation);
             } else if (priority != NO_PRIORITY) {
@@ -186,7 +190,7 @@ public final class RegisterReservations {
                     false, () -> byPriority.containsKey(priority) && hasOlderRival(priority, isExclusive), execute);
             executeOrHold(get, request.timeoutNanos(), () -> respond.accept(rejection(request)));
             if (isExclusive) {
-                limitWeakWait(get, request);
+                passWeakWhenDue(get, reservation);
             }
         }
 
@@ -215,29 +219,44 @@ public final class RegisterReservations {
                 return false;
             }
             Reservation own = byPriority.get(priority);
-            return own == null ? byPriority.containsKey(NO_PRIORITY) : own.arrival < older.arrival;
+            return own == null ? byPriority.containsKey(NO_PRIORITY) : context.now() - own.passesWeakAt >= 0;
         }
 
-        /** A transaction may meet weak reservations on many registers, so the quarter of its timeout counts from its start. */
-        private void limitWeakWait(WaitingRequest held, RegisterWriterRequest request) {
-            if (held.timeout == null || byPriority.values().stream().noneMatch(found -> found.isWeak)) {
-                return;
+        /**
+         * A transaction may meet weak reservations on many registers, so the half of its timeout counts from its start. The
+         * other half suffices for any transaction that has time for two attempts.
+         */
+        private long weakWaitNanos(RegisterWriterRequest request) {
+            if (request.priority() == NO_PRIORITY) {
+                return request.timeoutNanos() / 4;
             }
-            long ageMillis = request.priority() == NO_PRIORITY
-                    ? 0
-                    : context.estimatedClusterMillis() - (request.priority() >> RANDOM_BITS);
-            long ageNanos = Math.max(0, Math.min(ageMillis, MAX_WEAK_WAIT_NANOS / 1_000_000)) * 1_000_000;
-            long limitNanos = Math.min(MAX_WEAK_WAIT_NANOS, request.timeoutNanos() / 4 + ageNanos / 4);
-            context.schedule(Math.max(0, limitNanos - ageNanos), () -> {
-                if (waiting.contains(held)) {
-                    // A reservation that is queued behind a transaction does not delay it, and keeps its place.
-                    boolean isQueued = !held.isChange && request.priority() != NO_PRIORITY;
-                    (isQueued ? byPriority.headMap(request.priority()) : byPriority)
-                            .values()
-                            .removeIf(found -> found.isWeak);
-                    onReleased();
-                }
-            });
+            long ageMillis = context.estimatedClusterMillis() - (request.priority() >> RANDOM_BITS);
+            long ageNanos = Math.max(0, Math.min(ageMillis, request.timeoutNanos() / 1_000_000)) * 1_000_000;
+            return (request.timeoutNanos() - ageNanos) / 2;
+        }
+
+        /** Needs a timer even without a weak reservation, because one may arrive during the wait. */
+        private void passWeakWhenDue(WaitingRequest get, Reservation own) {
+            long delayNanos = own.passesWeakAt - context.now();
+            if (get.timeout != null && delayNanos > 0 && delayNanos < MAX_WAIT_NANOS) {
+                context.schedule(delayNanos, () -> {
+                    if (waiting.contains(get)) {
+                        own.passesWeakAt = context.now();
+                        resume(false);
+                    }
+                });
+            }
+        }
+
+        private void dropWeakWhenDue(WaitingRequest change, RegisterWriterRequest request) {
+            if (change.timeout != null && byPriority.values().stream().anyMatch(found -> found.isWeak)) {
+                context.schedule(Math.min(MAX_WEAK_WAIT_NANOS, weakWaitNanos(request)), () -> {
+                    if (waiting.contains(change)) {
+                        byPriority.values().removeIf(found -> found.isWeak);
+                        onReleased();
+                    }
+                });
+            }
         }
 
         void onPrepare(RegisterWriterRequest request, Runnable execute, Consumer<RegisterWriterResponse> respond) {
@@ -281,7 +300,7 @@ public final class RegisterReservations {
                         respond.accept(rejection(request));
                     }
                 });
-                limitWeakWait(change, request);
+                dropWeakWhenDue(change, request);
             }
         }
 

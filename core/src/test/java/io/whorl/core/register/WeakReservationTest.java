@@ -70,12 +70,27 @@ class WeakReservationTest {
         assertThat(put.result.applied()).isTrue();
     }
 
+    @Test
+    void a_transaction_that_has_reserved_first_yields_to_an_older_reader_for_half_of_its_timeout() {
+        long priority = Long.MAX_VALUE - 1;
+        submit(reservingGet(GetPurpose.RELEASE.code(), 1));
+        submit(reservingGet(GetPurpose.RESERVE_TO_CHANGE.code() + 500, priority));
+        world.run(700);
+        submit(reservingGet(GetPurpose.RENEW.code(), priority));
+        assertThat(commits(priority)).isFalse();
+
+        world.run(400);
+        assertThat(commits(priority)).isTrue();
+    }
+
     /** The priority is 0 for an older release, and otherwise that of a very old and a very young transaction. */
     @ParameterizedTest
     @ValueSource(longs = {0, 2, Long.MAX_VALUE - 1})
     void a_transaction_commits_with_its_second_attempt(long priority) {
         assertThat(commits(0)).isFalse();
 
+        world.lane()
+                .schedule(500 * TestWorld.MILLISECOND, () -> submit(reservingGet(GetPurpose.RENEW.code(), priority)));
         world.until(submit(reservingGet(GetPurpose.RESERVE_TO_CHANGE.code() + 500, priority))::isDone);
         world.run(100);
 

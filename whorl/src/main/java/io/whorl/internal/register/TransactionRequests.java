@@ -354,6 +354,14 @@ final class TransactionRequests implements AutoCloseable {
         });
     }
 
+    /** Sleeps without reservations. The next reads reserve again, with the same priority. */
+    void pauseUnreserved(long nanos) {
+        if (reservations != null) {
+            reservations.releaseAll();
+        }
+        pause(nanos);
+    }
+
     /** Sleeps between two attempts. */
     void pause(long nanos) {
         try {

@@ -64,6 +64,11 @@ final class TransactionReservations {
                 changes ? GetPurpose.RESERVE_TO_CHANGE.code() + unrenewedMillis : GetPurpose.RESERVE_TO_READ.code());
     }
 
+    /** Releases all registers, but keeps the priority. */
+    void releaseAll() {
+        renewer.retain(List.of());
+    }
+
     void setInRequest(boolean inRequest) {
         renewer.renewFor(inRequest ? MAX_REQUEST_NANOS : maxIdleNanos);
     }

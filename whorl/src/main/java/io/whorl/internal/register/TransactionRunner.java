@@ -34,7 +34,7 @@ public final class TransactionRunner {
     private TransactionRunner(Platform platform, TransactionRequests requests) {
         this.platform = platform;
         this.requests = requests;
-        this.snapshot = new TransactionSnapshot(requests);
+        this.snapshot = new TransactionSnapshot(platform, requests);
     }
 
     /** Runs a transaction on the calling thread. It counts as one update in the request metrics, and its reads as gets. */
@@ -120,18 +120,8 @@ public final class TransactionRunner {
         }
     }
 
-    /** Prepares the next run. A snapshot that meets a change counts as an attempt, and is repeated without the body. */
-    private void onConflict(List<UsedRegister> used, long attemptNanos) {
-        requests.onConflict(used, attemptNanos);
-        snapshot.onConflict(used);
-        awaitNextAttempt(attemptNanos);
-        for (long startedAt = platform.nanoTime(); !snapshot.tryTake(); startedAt = platform.nanoTime()) {
-            awaitNextAttempt(platform.nanoTime() - startedAt);
-        }
-    }
-
     /** Gives up if another attempt would hardly fit, because a commit that meets the deadline has an unknown outcome. */
-    private void awaitNextAttempt(long attemptNanos) {
+    private void onConflict(List<UsedRegister> used, long attemptNanos) {
         conflicts++;
         long spareNanos = requests.remainingNanos() - Math.min(MAX_BACKOFF_NANOS, 2 * attemptNanos);
         if (spareNanos <= 0) {
@@ -140,10 +130,13 @@ public final class TransactionRunner {
                             + " met other changes of the registers, or a backup. Reduce the number of callers that change the same"
                             + " registers, make the body faster, or raise the timeout");
         }
+
+        requests.onConflict(used, attemptNanos);
         if (conflicts > CONFLICTS_WITHOUT_BACKOFF) {
             Backoff backoff = Backoff.upToFactor(Math.max(MIN_BACKOFF_NANOS, attemptNanos), MAX_BACKOFF_FACTOR);
             long limit = Math.min(MAX_BACKOFF_NANOS, backoff.delayAfter(conflicts - CONFLICTS_WITHOUT_BACKOFF));
             requests.pause(1 + platform.random().nextLong(Math.min(limit, spareNanos)));
         }
+        snapshot.takeAfter(used);
     }
 }

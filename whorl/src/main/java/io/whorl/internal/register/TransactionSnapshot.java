@@ -2,6 +2,7 @@ package io.whorl.internal.register;
 
 import io.whorl.api.Transaction;
 import io.whorl.core.transaction.RegisterAddress;
+import io.whorl.internal.platform.Platform;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,20 +18,24 @@ import java.util.stream.Stream;
  * <p>The snapshot is empty unless the previous run has only read. Confined to the transaction's thread.
  */
 final class TransactionSnapshot {
+    private static final int TRIES_BETWEEN_PAUSES = 3;
+
+    private final Platform platform;
     private final TransactionRequests requests;
     private final Map<RegisterAddress, UsedRegister> registers = new TreeMap<>();
     private int readOnlyConflicts;
     private boolean isExtensible;
 
-    TransactionSnapshot(TransactionRequests requests) {
+    TransactionSnapshot(Platform platform, TransactionRequests requests) {
+        this.platform = platform;
         this.requests = requests;
     }
 
     /**
-     * Chooses the registers for the next run: those of the failed run, and then those of earlier ones, because the body may
-     * alternate between them. {@link #tryTake} must succeed before that run begins.
+     * Reads the registers for the next run: those of the failed run, and then those of earlier ones, because the body may
+     * alternate between them. Fails like a read.
      */
-    void onConflict(List<UsedRegister> used) {
+    void takeAfter(List<UsedRegister> used) {
         List<UsedRegister> known =
                 Stream.concat(used.stream(), registers.values().stream()).toList();
         registers.clear();
@@ -46,13 +51,25 @@ final class TransactionSnapshot {
         // Extending helps a body that is slow after its last read, but doubles the time of its reads. So the runs take
         // turns.
         isExtensible = ++readOnlyConflicts % 2 == 0;
+        take(List.copyOf(registers.values()));
     }
 
-    /** Reads all registers twice, and returns false if one has changed in between. */
-    boolean tryTake() {
-        List<UsedRegister> all = List.copyOf(registers.values());
-        requests.read(all);
-        return requests.validate(all);
+    /**
+     * Reads the registers until a second read confirms them all. Rivals that have waited long for a weak reservation pass it,
+     * one after another. A pause lets them finish, so that the next try meets only rivals that can still wait.
+     */
+    private void take(List<UsedRegister> all) {
+        while (true) {
+            long startedAt = platform.nanoTime();
+            for (int tries = 0; tries < TRIES_BETWEEN_PAUSES; tries++) {
+                requests.read(all);
+                if (requests.validate(all)) {
+                    return;
+                }
+            }
+            requests.pauseUnreserved(
+                    Math.max(1, Math.min(platform.nanoTime() - startedAt, requests.remainingNanos() / 4)));
+        }
     }
 
     Optional<UsedRegister> find(RegisterAddress address) {
