@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Offers more transfers than a cluster can commit. On virtual time, the bottleneck is the bandwidth of the network. */
 @Tag("slow")
@@ -55,6 +57,36 @@ class TransactionOverloadTest {
             failures.clear();
             offer(world, cluster, 60, Duration.ZERO);
             assertThat(failures).as("the failures after the overload").isEmpty();
+        });
+    }
+
+    @ParameterizedTest(name = "on a client: {0}")
+    @ValueSource(booleans = {false, true})
+    void round_trips_of_300_ms_are_not_taken_for_an_overload(boolean onClient) {
+        VirtualTime.run(world -> {
+            SimulatedCluster cluster = world.startCluster();
+            BucketOperations whorl = onClient ? world.home().connect(cluster) : cluster.node(0);
+            for (int i = 0; i < 10; i++) {
+                transfer(whorl);
+            }
+            cluster.settle();
+            cluster.network()
+                    .slow(
+                            cluster.hosts(),
+                            cluster.hosts(),
+                            Duration.ofMillis(150).toNanos());
+            world.sleep(Duration.ofSeconds(10));
+
+            List<CompletableFuture<Void>> callers = new ArrayList<>();
+            for (int i = 0; i < 64; i++) {
+                callers.add(world.spawn(onClient ? world.home().platform() : cluster.platform(0), "caller", () -> {
+                    transfer(whorl);
+                    transfer(whorl);
+                }));
+            }
+            callers.forEach(world.home().platform()::join);
+
+            assertThat(failures).isEmpty();
         });
     }
 

@@ -140,9 +140,14 @@ final class TransactionRequests implements AutoCloseable {
         return reservations == null ? 0 : reservations.priority();
     }
 
-    /** Sends requests, once the transaction is admitted. Those that may wait for a rival or a backup do not count as load. */
+    /** Requests that may wait for a rival or a backup do not count as load. */
+    private boolean isLoad() {
+        return reservations == null && !isPaused;
+    }
+
+    /** Sends requests, once the transaction is admitted. */
     private <R> R inFlight(Supplier<R> request) {
-        boolean isLoad = reservations == null && !isPaused;
+        boolean isLoad = isLoad();
         // An overflow between entering and leaving would lower the limit for good.
         StackProbe.requireRoomForRequest();
         if (isLoad && !isAdmitted) {
@@ -211,6 +216,8 @@ final class TransactionRequests implements AutoCloseable {
 
     private List<RegisterResult> sendGets(
             List<UsedRegister> registers, Function<UsedRegister, RegisterOperation> toGet) {
+        boolean isBaseline = isLoad() && requests.transactions().isUnloaded();
+        long startedAt = platform.nanoTime();
         BulkSender<RegisterResult> gets = new BulkSender<>(
                 requests, RequestKind.GET, registers.size(), requireTime(), (node, index, nanos, callback) -> {
                     UsedRegister register = registers.get(index);
@@ -224,6 +231,9 @@ final class TransactionRequests implements AutoCloseable {
                 throw readFailed(failure);
             }
             results.add((RegisterResult) gets.outcome(i));
+        }
+        if (isBaseline) {
+            requests.transactions().onUnloadedRead(platform.nanoTime() - startedAt);
         }
         return results;
     }

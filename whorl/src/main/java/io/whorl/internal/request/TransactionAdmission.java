@@ -28,6 +28,15 @@ public final class TransactionAdmission {
     /** A commit should also take at most its transaction's timeout divided by this number. */
     private static final int TARGET_DIVISOR = 8;
 
+    /** A commit takes at least as long as this many reads, if the replicas are far apart. */
+    private static final int READS_PER_COMMIT = 6;
+
+    /** Reads that suggest longer commits have met a pause. */
+    private static final long MAX_ESTIMATE_NANOS = 2_000_000_000L;
+
+    /** Fewer slow reads in a row may only have met a rival or a sick node. */
+    private static final int MIN_SLOW_READS = 4;
+
     private final Platform platform;
     private final Set<Thread> waiting = new LinkedHashSet<>();
     private int limit = INITIAL_LIMIT;
@@ -35,6 +44,11 @@ public final class TransactionAdmission {
 
     /** The mean duration of recent commits under little load. Admitting fewer transactions cannot shorten it. */
     private long unloadedNanos;
+
+    /** The reads in a row that were too slow for {@link #unloadedNanos}, and the fastest of them. */
+    private int slowReads;
+
+    private long slowReadNanos;
 
     /** When a transaction was last admitted, or a request last ended. */
     private long progressAt;
@@ -115,7 +129,7 @@ public final class TransactionAdmission {
         if (isBaseline && isUnloaded()) {
             unloadedNanos = unloadedNanos == 0 ? nanos : (unloadedNanos + nanos) / 2;
             if (waiting.isEmpty()) {
-                limit = INITIAL_LIMIT + (int) (unloadedNanos / NANOS_PER_INITIAL_TRANSACTION);
+                limit = burstLimit();
             }
         }
         long target = targetNanos(timeoutNanos);
@@ -134,6 +148,28 @@ public final class TransactionAdmission {
         if (platform.nanoTime() - slowUntil >= 0 && readNanos <= targetNanos(timeoutNanos)) {
             onCommit(readNanos, timeoutNanos, false);
         }
+    }
+
+    /**
+     * Records a read that began while this node or client was {@link #isUnloaded}. If such reads take longer than commits did,
+     * the replicas are distant. Commits cannot show that during a burst, and afterwards they wait too long here to succeed.
+     */
+    public synchronized void onUnloadedRead(long nanos) {
+        if (nanos <= Math.max(2 * unloadedNanos, MAX_TARGET_NANOS / READS_PER_COMMIT)) {
+            slowReads = 0;
+            return;
+        }
+        slowReadNanos = slowReads == 0 ? nanos : Math.min(slowReadNanos, nanos);
+        if (++slowReads == MIN_SLOW_READS) {
+            slowReads = 0;
+            unloadedNanos = Math.min(READS_PER_COMMIT * slowReadNanos, MAX_ESTIMATE_NANOS);
+            limit = Math.max(limit, burstLimit());
+            admitWaiting();
+        }
+    }
+
+    private int burstLimit() {
+        return INITIAL_LIMIT + (int) (unloadedNanos / NANOS_PER_INITIAL_TRANSACTION);
     }
 
     private long targetNanos(long timeoutNanos) {

@@ -54,6 +54,17 @@ class TransactionAdmissionTest {
     }
 
     @Test
+    void only_slow_reads_in_a_row_show_a_distance() {
+        for (int i = 0; i < 11; i++) {
+            admission.onUnloadedRead(i % 4 == 3 ? 1_000 : SECOND / 4);
+        }
+        assertThat(admission.admit(0)).isFalse();
+
+        admission.onUnloadedRead(SECOND / 4);
+        assertThat(admission.admit(0)).isTrue();
+    }
+
+    @Test
     void fast_reads_raise_the_limit_only_while_no_commit_is_slow() {
         admission.onCommit(2 * SECOND, 5 * SECOND, false);
         whileWaiting = () -> {
