@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,6 +123,27 @@ class UpdateFairnessTest {
             for (int i = 0; i < 3; i++) {
                 increment(cluster.node(0), () -> Simulation.sleep(Duration.ofMillis(200)));
             }
+        });
+    }
+
+    @Test
+    void a_reservation_holds_back_a_write_of_the_same_group_commit() {
+        run(false, () -> {
+            BucketOperations rival = world.newMachine().connect(cluster);
+            increment(world.newMachine().connect(cluster), () -> {
+                if (++attempts <= 2) {
+                    increment(rival, () -> {});
+                    Simulation.sleep(Duration.ofMillis(200));
+                }
+                if (attempts == 2) {
+                    // This attempt has a ticket. Its write and then the rival's queue up at the coordinator.
+                    callers.add(world.spawn(
+                            "rival", () -> increment(rival, () -> Simulation.sleep(PAUSE.multipliedBy(6)))));
+                    Simulation.sleep(PAUSE.multipliedBy(4));
+                    cluster.hosts().forEach(host -> host.disk().faults().hangUntil(world.now() + 6 * PAUSE.toNanos()));
+                }
+            });
+            assertThat(attempts).isEqualTo(3);
         });
     }
 

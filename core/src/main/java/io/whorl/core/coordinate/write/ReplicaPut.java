@@ -143,12 +143,16 @@ public final class ReplicaPut extends WriteStep {
         if (write instanceof TouchMutation touch) {
             written = replica.touch(params.key(), touch, read);
             conflict = written.isPresent() ? Optional.empty() : Optional.of(replica.joined(params.key(), read));
-            return;
-        }
-        if (write.read() == null) {
+        } else if (write.read() == null) {
             written = replica.writeWithin(params.key(), write, minTimestamp, shard.maxRecordBytes());
         } else {
             update();
+        }
+        // A reservation that began only at the commit would let a rival in the same batch change the key.
+        if (conflict.isPresent()) {
+            shard.updateReservations().onConflict(params, write);
+        } else if (written.isPresent()) {
+            shard.updateReservations().onWritten(params, write);
         }
     }
 
@@ -226,7 +230,6 @@ public final class ReplicaPut extends WriteStep {
         if (conflict.isPresent()) {
             onConflict(conflict.get());
         } else if (written.isPresent()) {
-            shard.updateReservations().onWritten(params, write);
             onWritten(written.get());
         } else if (fence != null) {
             // The caller retries after a pause.
@@ -243,7 +246,6 @@ public final class ReplicaPut extends WriteStep {
             // The caller has read the value from a fallback node, and retries after a pause.
             replication.reject(RequestFailures.rejected(params.writeQuorum(shard), "the touch", 1, VALUE_MISSING));
         } else {
-            shard.updateReservations().onConflict(params, write);
             replication.completeUnwritten(current);
         }
     }
