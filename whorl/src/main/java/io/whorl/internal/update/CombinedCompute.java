@@ -12,8 +12,10 @@ import io.whorl.internal.request.UpdateQueues.UpdateTurn;
 import io.whorl.internal.update.UpdateStep.ReturnStep;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -22,8 +24,10 @@ import java.util.function.Supplier;
  * one write. A hot key would otherwise serve only one caller per round trip.
  *
  * <p>The call that has the key's turn is the <em>leader</em> of those that were waiting before its read, so the batch takes
- * effect during each of their calls. They return without a request when their turns come. If the leader fails, they
- * continue on their own, except those whose change it may have written.
+ * effect during each of their calls. Later calls join whenever the leader is about to write, because the coordinator then
+ * verifies what was read. On a busy key, a call would otherwise spend its timeout on the conflicts of the batch before it.
+ * Followers return without a request when their turns come. If the leader fails, they continue on their own, except those
+ * whose change it may have written.
  *
  * <p>The functions must not block or modify their argument, and all handles of the key must have the same codec and quorums.
  */
@@ -32,7 +36,8 @@ public final class CombinedCompute<V> implements KeyUpdate<Void> {
     private final Function<Optional<V>, Optional<V>> function;
     private final Supplier<Optional<Duration>> timeToLive;
     private final BatchUpdate batch;
-    private final List<CombinedCompute<V>> followers = new ArrayList<>();
+    private final Set<CombinedCompute<V>> followers = new LinkedHashSet<>();
+    private UpdateTurn turn;
 
     // Guarded by this object's monitor.
     private ComputePhase phase = ComputePhase.WAITING;
@@ -90,14 +95,23 @@ public final class CombinedCompute<V> implements KeyUpdate<Void> {
                     "compute: the write that this call shares with others was not acknowledged, and may have been applied");
         }
         UpdateStep<Void> read = batch.begin(turn);
+        this.turn = turn;
+        recruit();
+        return read;
+    }
+
+    /** Makes the waiting calls followers, and returns those that are new. */
+    private List<CombinedCompute<V>> recruit() {
+        List<CombinedCompute<V>> recruited = new ArrayList<>();
         for (Object offer : turn.waitingOffers()) {
             @SuppressWarnings("unchecked") // the handles of a key have the same codec
             CombinedCompute<V> waiting = (CombinedCompute<V>) offer;
-            if (waiting.follow(this)) {
-                followers.add(waiting);
+            if (!followers.contains(waiting) && waiting.follow(this)) {
+                recruited.add(waiting);
             }
         }
-        return read;
+        followers.addAll(recruited);
+        return recruited;
     }
 
     /** A caller that is interrupted in the queue may already be a part of a batch. */
@@ -147,6 +161,8 @@ public final class CombinedCompute<V> implements KeyUpdate<Void> {
 
     /** The requests of a leader. */
     private final class BatchUpdate extends ReadModifyWrite<Void> {
+        private CombinedCompute<V> lastWriter;
+
         BatchUpdate(byte[] key) {
             super(view, key, "compute");
         }
@@ -159,22 +175,28 @@ public final class CombinedCompute<V> implements KeyUpdate<Void> {
         @Override
         Optional<Mutation> writeAfter(ReadResult result) {
             Optional<V> stored = view.resolveForUpdate(result, name());
-            Optional<V> value = function.apply(stored);
-            CombinedCompute<V> lastWriter = CombinedCompute.this;
-            for (CombinedCompute<V> follower : followers) {
-                Optional<V> next = follower.applyFor(CombinedCompute.this, value);
-                lastWriter = next == value ? lastWriter : follower;
-                value = next;
-            }
+            lastWriter = CombinedCompute.this;
+            Optional<V> value = applyAll(followers, function.apply(stored));
             if (value == stored) {
                 return Optional.empty();
             }
+            value = applyAll(recruit(), value);
             if (value.isEmpty()) {
                 return Optional.of(view.deleteIfUnchanged(result));
             }
             Optional<Duration> time = lastWriter.timeToLive.get();
             BucketView<?, V> writer = time.isPresent() ? view.expireAfter(time.get()) : view;
             return Optional.of(writer.update(value.get(), result));
+        }
+
+        private Optional<V> applyAll(Iterable<CombinedCompute<V>> calls, Optional<V> first) {
+            Optional<V> value = first;
+            for (CombinedCompute<V> follower : calls) {
+                Optional<V> next = follower.applyFor(CombinedCompute.this, value);
+                lastWriter = next == value ? lastWriter : follower;
+                value = next;
+            }
+            return value;
         }
 
         @Override
