@@ -1,6 +1,7 @@
 package io.whorl.core.membership;
 
 import io.whorl.api.Outcome;
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.membership.ChangeQueue.ChangeCallback;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
@@ -27,13 +28,13 @@ import java.util.TreeSet;
  * so that proposals rarely collide. Changes are idempotent, so a request can be repeated. Runs on the cluster lane.
  */
 public final class ChangeRequester {
-    private static final int MAX_TIMEOUT_DOUBLINGS = 3;
+    private static final int MAX_TIMEOUT_FACTOR = 8;
 
     private final MembershipContext context;
     private final KnownClusterState currentState;
     private final ChangeQueue queue;
     private final NodeId self;
-    private final long attemptTimeoutNanos;
+    private final Backoff attemptTimeouts;
     private final Map<Long, PendingChange> pendingChanges = new TreeMap<>();
     /** Starts at a random value, so that a response to an earlier incarnation matches no request of this one. */
     private long lastRequestId;
@@ -72,7 +73,7 @@ public final class ChangeRequester {
         this.currentState = currentState;
         this.queue = queue;
         this.self = self;
-        this.attemptTimeoutNanos = attemptTimeoutNanos;
+        this.attemptTimeouts = Backoff.upToFactor(attemptTimeoutNanos, MAX_TIMEOUT_FACTOR);
         this.lastRequestId = firstRequestId;
     }
 
@@ -195,8 +196,7 @@ public final class ChangeRequester {
                 // A second voter that is asked too early competes with the first, and both start again.
                 long travelNanos = (ChangeQueue.ROUND_TRIPS_PER_ATTEMPT + 1) * context.maxDistanceNanos();
                 pending.retryTimer = context.schedule(
-                        (attemptTimeoutNanos << pending.doublings) + travelNanos, () -> retry(requestId));
-                pending.doublings = Math.min(MAX_TIMEOUT_DOUBLINGS, pending.doublings + 1);
+                        attemptTimeouts.delayAfter(pending.doublings++) + travelNanos, () -> retry(requestId));
                 if (isSelf) {
                     submitLocally(requestId, pending);
                 }

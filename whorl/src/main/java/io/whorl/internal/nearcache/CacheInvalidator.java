@@ -1,8 +1,7 @@
 package io.whorl.internal.nearcache;
 
 import io.whorl.api.Codec;
-import io.whorl.api.QuorumUnavailableException;
-import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.WhorlException;
 import io.whorl.core.changes.ChangeListener;
 import io.whorl.core.changes.FollowScope;
 import io.whorl.core.changes.FollowScope.ListingContent;
@@ -15,6 +14,7 @@ import io.whorl.internal.changes.FollowedBucket;
 import io.whorl.internal.changes.ImmutableTypes;
 import io.whorl.internal.changes.PlatformLock;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.TransientFailures;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.List;
@@ -105,7 +105,10 @@ final class CacheInvalidator implements ChangeListener {
             ChangeFeed positioned = new ChangeFeed(followed, scope, this);
             positioned.startFromNow();
             return positioned;
-        } catch (QuorumUnavailableException | RequestTimedOutException unreachable) {
+        } catch (WhorlException e) {
+            if (!TransientFailures.isTransient(e, followed.requests())) {
+                throw e;
+            }
             // Each partition takes its position when it can be reached. Until then, its keys are not cached.
             ChangeFeed catchingUp = new ChangeFeed(followed, scope, this);
             catchingUp.startFromBeginning();

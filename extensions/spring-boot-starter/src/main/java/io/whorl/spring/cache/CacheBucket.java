@@ -200,6 +200,10 @@ final class CacheBucket {
         }
     }
 
+    /**
+     * Returns true if a request that needs fewer replicas may succeed. That does not hold for every transient failure: a second
+     * request would add to an overload, and would double the wait after a timeout.
+     */
     private static boolean isQuorumFailure(Throwable failure) {
         Throwable cause = cause(failure);
         return cause instanceof QuorumUnavailableException || cause instanceof ReplicasFailedException;

@@ -191,7 +191,8 @@ final class SessionLineage {
 
     /**
      * Reads the markers under the previous id and the original id of a live session, and merges them. An id whose
-     * replicas are unreachable is skipped, so that this check does not make the session less available.
+     * replicas are unreachable is skipped, so that this check does not make the session less available. Other transient
+     * failures, such as overload, are thrown: a flood of requests must not let a session outlive its logout.
      *
      * @return empty if the id has never changed, or the markers have expired
      */

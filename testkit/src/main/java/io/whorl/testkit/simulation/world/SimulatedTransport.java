@@ -1,5 +1,6 @@
 package io.whorl.testkit.simulation.world;
 
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.handshake.HandshakeRejection;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
 public final class SimulatedTransport implements Transport {
     private static final long INITIAL_BACKOFF_NANOS = 10 * Kernel.MILLI;
     public static final long MAX_BACKOFF_NANOS = Kernel.SECOND;
+    private static final Backoff REDIAL = new Backoff(INITIAL_BACKOFF_NANOS, MAX_BACKOFF_NANOS);
 
     private final SimulatedNetwork network;
     private final SimulatedProcess process;
@@ -103,7 +105,7 @@ public final class SimulatedTransport implements Transport {
                     && !isConnectedTo(address)
                     && peerAddresses.containsValue(address)
                     && !network.connect(this, address)) {
-                dial(address, Math.min(2 * backoff, MAX_BACKOFF_NANOS));
+                dial(address, REDIAL.nextDelay(backoff));
             }
         });
     }
