@@ -19,8 +19,17 @@ public final class VirtualTime {
      * @throws AssertionError if the script or any other simulated thread has thrown, or has reported a violation
      */
     public static void run(Scenario script) {
+        run(1, script);
+    }
+
+    /** Like {@link #run(Scenario)}, with the options and the order of events of the given seed. */
+    public static void run(long seed, Scenario script) {
         RunSettings settings = new RunSettings(
-                1, OptionalInt.of(3), random -> EnumSet.noneOf(FaultClass.class), Duration.ofDays(1), Optional.empty());
+                seed,
+                OptionalInt.of(3),
+                random -> EnumSet.noneOf(FaultClass.class),
+                Duration.ofDays(1),
+                Optional.empty());
         RunOutcome outcome = World.run(settings, script);
         List<Violation> violations = outcome.violations();
         if (!violations.isEmpty()) {
