@@ -123,6 +123,10 @@ class LastCopyTest {
         replaceFirstNode();
 
         awaitKept(SIBLING, LAST_KEY);
+        for (String name : List.of("carts", "notes")) {
+            cluster.eventually("the drop", () -> cluster.node(0).dropBucket(name));
+        }
+        cluster.eventually("the deletion", () -> FileDamage.assertGone(directory));
     }
 
     @Test

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -62,6 +63,10 @@ public final class DatabaseFile {
      * @throws IOException if the extract cannot be written, or the file cannot be read for another reason than damage to its content
      */
     public static FileVerdict reduce(Path file, EntryTest test) throws IOException {
+        return reduce(file, test, file.toFile()::getUsableSpace);
+    }
+
+    static FileVerdict reduce(Path file, EntryTest test, LongSupplier freeBytes) throws IOException {
         FileExtract dryRun = new FileExtract(test, OutputStream.nullOutputStream());
         // The source of an unfinished extract still exists.
         if (!file.toString().endsWith(UNFINISHED)) {
@@ -69,19 +74,16 @@ public final class DatabaseFile {
         }
         if (dryRun.verdict() == FileVerdict.REDUNDANT) {
             Files.deleteIfExists(file);
-        } else if (dryRun.hasOmissions() && hasSpaceToReplace(file, dryRun.bytes())) {
+        } else if (dryRun.hasOmissions() && hasSpaceToReplace(file, dryRun.bytes(), freeBytes.getAsLong())) {
             return replace(file, test);
         }
         return dryRun.verdict();
     }
 
     /** An extract is not compressed, so it can be larger than its source. Only a smaller one may use the node's reserve. */
-    private static boolean hasSpaceToReplace(Path file, long extractBytes) throws IOException {
-        long free = file.toFile().getUsableSpace();
-        return extractBytes
-                <= (extractBytes < Files.size(file)
-                        ? free / 2
-                        : free - DiskBudget.of(file.getParent()).reserveBytes());
+    private static boolean hasSpaceToReplace(Path file, long extractBytes, long free) throws IOException {
+        long reserve = DiskBudget.of(file.getParent()).reserveBytes();
+        return extractBytes <= (extractBytes < Files.size(file) ? free / 2 : free - reserve);
     }
 
     private static FileVerdict replace(Path file, EntryTest test) throws IOException {

@@ -66,7 +66,7 @@ final class FileExtract {
         } else if (!isSealed(value)) {
             addUnreadable(key);
             addUnreadable(value);
-        } else if (key.length == Long.BYTES) {
+        } else if (key.length == Long.BYTES && key[0] == 0) {
             tryAdd(JOURNAL_FAMILY, key, value);
         } else {
             tryAdd(familyOf(Space.HINTS), key, value);

@@ -173,6 +173,31 @@ class DatabaseFileTest {
     }
 
     @Test
+    void a_table_that_does_not_open_may_have_hints_or_registers() throws IOException {
+        Path file = write(".sst");
+        byte[] truncated = Arrays.copyOf(Files.readAllBytes(file), 100_000);
+        for (Space needed : List.of(Space.HINTS, Space.META)) {
+            Files.write(file, truncated);
+            assertThat(DatabaseFile.reduce(file, (space, key, value) -> space != needed))
+                    .isEqualTo(FileVerdict.NEEDED);
+        }
+    }
+
+    @Test
+    void a_file_stays_until_there_is_space_for_its_extract() throws IOException {
+        Path file = write(".sst");
+        long reserve = DiskBudget.of(directory).reserveBytes();
+
+        DatabaseFile.reduce(file, (space, key, value) -> key[0] == 1, () -> reserve);
+        assertThat(file).as("a table whose extract is larger").exists();
+        DatabaseFile.reduce(file, (space, key, value) -> key[0] != 1, () -> 5_000);
+        assertThat(file).exists();
+
+        DatabaseFile.reduce(file, (space, key, value) -> key[0] != 1, () -> 7_000);
+        assertThat(onlyFile()).hasFileName("kept-1.sst.log");
+    }
+
+    @Test
     void an_interrupted_reduction_leaves_the_file_as_it_was() throws IOException {
         byte[] bytes = Files.readAllBytes(write(".sst"));
 
