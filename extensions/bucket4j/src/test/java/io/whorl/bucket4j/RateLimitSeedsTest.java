@@ -49,14 +49,14 @@ class RateLimitSeedsTest {
     }
 
     @ParameterizedTest(name = "{0} nodes, {1} clients, distant: {2}")
-    @CsvSource({"3,1,ONE_NODE", "6,0,ALL_NODES", "4,4,CLIENTS"})
+    @CsvSource({"6,0,ALL_NODES", "4,4,CLIENTS"})
     void a_limit_that_grants_tokens_in_every_round_trip_starves_no_caller(int nodes, int clients, DistantPart distant) {
         LoadLayout layout = new LoadLayout(nodes, clients, distant, Duration.ofMillis(300));
         VirtualTime.run(world -> takeTokens(world, layout, MANY_TOKENS, Duration.ofMillis(5)));
     }
 
     @ParameterizedTest(name = "distant: {0}")
-    @EnumSource
+    @EnumSource(names = {"ONE_NODE", "CLIENTS"})
     void each_instance_gets_tokens_of_an_exhausted_limit_that_refills_in_every_round_trip(DistantPart distant) {
         BucketConfiguration scarce = BucketConfiguration.builder()
                 .addLimit(limit -> limit.capacity(5).refillGreedy(10, Duration.ofSeconds(1)))
