@@ -1,5 +1,7 @@
 package io.whorl.disks;
 
+import org.rocksdb.SstFileReaderIterator;
+import org.rocksdb.ReadOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
@@ -87,8 +89,26 @@ enum FileDamage {
     /** Returns the tables and logs that remain of the first damaged database, with one character for each byte. */
     static String keptContent(Path directory) {
         return files(directory.resolve("damaged-1"), ".*(sst|log)").stream()
-                .map(FileDamage::content)
+                .map(file -> content(file) + tableValues(file))
                 .collect(Collectors.joining());
+    }
+
+    /** A table that has only last copies stays as it is, and its blocks may be compressed. */
+    private static String tableValues(Path file) {
+        StringBuilder values = new StringBuilder();
+        try (Options options = new Options();
+                ReadOptions reading = new ReadOptions();
+                SstFileReader reader = new SstFileReader(options)) {
+            reader.open(file.toString());
+            try (SstFileReaderIterator entries = reader.newIterator(reading)) {
+                for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+                    values.append(new String(entries.value(), StandardCharsets.ISO_8859_1));
+                }
+            }
+            return values.toString();
+        } catch (RocksDBException e) {
+            return ""; // The file is a log, is damaged, or has just been deleted.
+        }
     }
 
     static String content(Path file) {
