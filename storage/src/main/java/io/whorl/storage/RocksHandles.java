@@ -1,5 +1,7 @@
 package io.whorl.storage;
 
+import io.whorl.storage.directory.DataDirectory;
+import io.whorl.storage.directory.DurableMarker;
 import io.whorl.core.spi.Space;
 import io.whorl.storage.RocksMemory.RocksMemoryLease;
 import java.nio.charset.StandardCharsets;
@@ -154,6 +156,7 @@ final class RocksHandles implements AutoCloseable {
         descriptors.forEach(family -> family.getOptions().setDisableAutoCompactions(!compacts));
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         ManifestSeal.check(database);
+        WalLinks.create(database);
         db = register(RocksDB.open(dbOptions, database.toString(), descriptors, handles));
         for (ColumnFamilyHandle handle : handles) {
             register(handle);
@@ -162,6 +165,10 @@ final class RocksHandles implements AutoCloseable {
             families[space.ordinal()] = handles.get(familyIndex(space));
         }
         allFamilies = List.copyOf(handles);
+        long durable = DurableMarker.sequenceIn(new DataDirectory(database.getParent()).durableMarker());
+        if (db.getLatestSequenceNumber() >= Math.max(durable, sequenceAtClose)) {
+            WalLinks.delete(database);
+        }
         ManifestSeal.write(database, db);
         recordFilterBytes = db.getLongProperty(family(Space.RECORDS), KEYS_PROPERTY) * BLOOM_BITS_PER_KEY / Byte.SIZE;
         readOptions = register(new ReadOptions());

@@ -1,5 +1,8 @@
 package io.whorl.storage;
 
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -117,6 +120,32 @@ class RocksCorruptionTest {
             // A second attempt must fail as well.
             assertThat(assertOpenFails(directory)).isNotNull();
         }
+    }
+
+    @Test
+    void failed_starts_keep_the_batches_that_follow_a_damaged_one() throws Exception {
+        flip(largestWal(pristine), 1_000);
+        assertThat(assertOpenFails(pristine)).hasMessageContaining("synced");
+        assertThat(assertOpenFails(pristine)).hasMessageContaining("synced");
+
+        Set<ByteBuffer> keys = new HashSet<>();
+        for (Path file : DatabaseFile.list(pristine.resolve("rocks"))) {
+            DatabaseFile.reduce(file, (space, key, value) -> {
+                keys.add(ByteBuffer.wrap(key));
+                return false;
+            });
+        }
+
+        assertThat(keys.size()).isEqualTo(ENTRIES - 1);
+    }
+
+    @Test
+    void a_complete_recovery_leaves_nothing_of_the_old_wal() throws Exception {
+        String recovered = largestWal(pristine).getFileName().toString();
+
+        open(pristine).close();
+
+        assertThat(pristine.resolve("rocks")).isDirectoryNotContaining(file -> file.toString().endsWith(recovered));
     }
 
     @Test

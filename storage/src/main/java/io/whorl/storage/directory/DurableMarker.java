@@ -1,5 +1,6 @@
 package io.whorl.storage.directory;
 
+import java.util.OptionalLong;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -53,18 +54,34 @@ public final class DurableMarker implements AutoCloseable {
         }
     }
 
+    /** Returns the file's sequence number, or zero if the file is missing or unreadable. */
+    public static long sequenceIn(Path file) {
+        try (RandomAccessFile handle = new RandomAccessFile(file.toFile(), "r")) {
+            return decode(handle).orElse(0);
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+
     private static long read(RandomAccessFile handle, Path file) throws IOException {
+        OptionalLong number = decode(handle);
+        if (number.isEmpty()) {
+            LOG.warn("{} is corrupt and will be rewritten; this start cannot check whether synced batches were lost", file);
+        }
+        return number.orElse(0);
+    }
+
+    private static OptionalLong decode(RandomAccessFile handle) throws IOException {
         byte[] bytes = new byte[BYTES];
         if (handle.length() >= BYTES) {
             handle.readFully(bytes);
             ByteBuffer fields = ByteBuffer.wrap(bytes);
             long number = fields.getLong();
             if (fields.getInt() == checksum(number) && number >= 0) {
-                return number;
+                return OptionalLong.of(number);
             }
         }
-        LOG.warn("{} is corrupt and will be rewritten; this start cannot check whether synced batches were lost", file);
-        return 0;
+        return OptionalLong.empty();
     }
 
     /** Returns true if the file already existed, which means that a database was created here before. */
