@@ -95,15 +95,14 @@ final class DamagedFileCleanup {
 
     /** Returns why a damaged database is still on the disk, with whatever was deleted since. Callable on any thread. */
     Optional<String> purgeObstacle() {
+        String reason = keepsLastCopies
+                ? " may have writes that no other member has. They stay even if their keys are deleted. Delete that directory when you do not need them"
+                : " is a damaged database, which stays until the members are known to have its writes. Start any member that is down";
         return remaining.stream()
                 .map(DamagedDatabase::path)
                 .filter(Files::exists)
-                .findFirst()
-                .map(
-                        database -> database.getParent()
-                                + (keepsLastCopies
-                                        ? " may have writes that no other member has. They stay even if their keys are deleted. Delete that directory when you do not need them"
-                                        : " is a damaged database, which stays until the members are known to have its writes. Start any member that is down"));
+                .map(database -> database.getParent() + reason)
+                .reduce((first, second) -> first + ". " + second);
     }
 
     private void schedule(long delayNanos, FileTask task) {
