@@ -1,5 +1,12 @@
 package io.whorl.bucket4j;
 
+import java.util.concurrent.Executor;
+import java.util.Random;
+import io.whorl.core.config.Config;
+import io.whorl.internal.HostOptions;
+import java.util.function.UnaryOperator;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.bucket4j.BucketConfiguration;
@@ -35,10 +42,14 @@ class HotLimitTest {
     private SimulatedCluster cluster;
 
     private void run(World.Task script) {
+        run(config -> config, script);
+    }
+
+    private void run(UnaryOperator<Config> options, World.Task script) {
         VirtualTime.run(started -> {
             world = started;
             cluster = world.cluster("limits")
-                    .options(config -> config.with(NodeOptions.PARTITIONS, 2))
+                    .options(config -> options.apply(config).with(NodeOptions.PARTITIONS, 2))
                     .start();
             limits(0);
             cluster.awaitReady();
@@ -67,6 +78,15 @@ class HotLimitTest {
         });
     }
 
+    private void startAsyncCall(int node) {
+        limits(node)
+                .asAsync()
+                .builder()
+                .build("alice", () -> CompletableFuture.completedFuture(DAILY))
+                .tryConsume(1)
+                .thenAccept(results::add);
+    }
+
     private void awaitCalls() throws InterruptedException {
         world.await("all calls have ended", () -> results.size() + failures.size() == CALLS);
     }
@@ -83,12 +103,7 @@ class HotLimitTest {
                             Duration.ofMillis(millis / 2).toNanos());
             for (int i = 0; i < CALLS / 2; i++) {
                 startCall(i % 3);
-                limits(i % 3)
-                        .asAsync()
-                        .builder()
-                        .build("alice", () -> CompletableFuture.completedFuture(DAILY))
-                        .tryConsume(1)
-                        .thenAccept(results::add);
+                startAsyncCall(i % 3);
             }
             awaitCalls();
 
@@ -110,6 +125,27 @@ class HotLimitTest {
             for (int i = 0; i < CALLS; i++) {
                 startCall(i % 3);
                 world.sleep(Duration.ofMillis(40));
+            }
+            awaitCalls();
+
+            assertThat(failures).isEmpty();
+            assertThat(limit(0).getAvailableTokens()).isEqualTo(TOKENS);
+        });
+    }
+
+    @Test
+    void blocking_calls_share_asynchronous_writes_although_the_callback_executor_stalls() {
+        Random delays = new Random(1);
+        Executor stalling = task -> world.spawn("executor", () -> {
+            world.sleep(Duration.ofMillis(delays.nextBoolean() ? 0 : 150));
+            task.run();
+        });
+        run(config -> config.with(HostOptions.CALLBACK_EXECUTOR, stalling), () -> {
+            limit(0).forceAddTokens(CALLS);
+            for (int i = 0; i < CALLS / 2; i++) {
+                startAsyncCall(i % 2);
+                startCall(i % 2);
+                world.sleep(Duration.ofMillis(400));
             }
             awaitCalls();
 

@@ -88,8 +88,9 @@ class RateLimitSeedsTest {
             BucketProxy blocking = limits.builder().build(KEY, () -> daily);
             AsyncBucketProxy async =
                     limits.asAsync().builder().build(KEY, () -> CompletableFuture.completedFuture(daily));
-            boolean isAsync = world.random("async-" + instance.index()).chance(0.3);
+            SplitMixRandom styles = world.random("async-" + instance.index());
             for (int thread = 0; thread < THREADS; thread++) {
+                boolean isAsync = styles.chance(0.4);
                 load.repeat(
                         instance,
                         "limit",

@@ -201,8 +201,8 @@ public final class UpdateQueues {
         /** Whether the update runs on its caller's thread, and not on the callback executor. */
         private volatile boolean isBlocking;
 
-        /** Whether a request is in flight or the function is running. */
-        private boolean isBusy;
+        private boolean isInFunction;
+        private boolean hasRequest;
 
         private UpdateTurn(
                 KeyQueue queue, boolean isExclusive, long stallNanosPerRunning, long deadline, Runnable onGranted) {
@@ -224,7 +224,7 @@ public final class UpdateQueues {
         }
 
         private boolean excludes(UpdateTurn waiting) {
-            boolean needsExecutor = !isBlocking && !isBusy;
+            boolean needsExecutor = !isBlocking && !isInFunction && !hasRequest;
             return isExclusive && waiting.isExclusive && !(needsExecutor && waiting.isBlocking);
         }
 
@@ -266,17 +266,18 @@ public final class UpdateQueues {
             } finally {
                 synchronized (queues) {
                     queue.inFunction.removeLastOccurrence(Thread.currentThread());
-                    becomeIdle();
+                    isInFunction = false;
+                    queue.progressAt = platform.nanoTime();
                 }
             }
         }
 
         private boolean tryEnterFunction() {
-            isBusy = queue.inFunction.isEmpty() || waitsForCaller(queue);
-            if (isBusy) {
+            isInFunction = queue.inFunction.isEmpty() || waitsForCaller(queue);
+            if (isInFunction) {
                 queue.inFunction.addLast(Thread.currentThread());
             }
-            return isBusy;
+            return isInFunction;
         }
 
         /**
@@ -314,20 +315,16 @@ public final class UpdateQueues {
          */
         public void requestSent() {
             synchronized (queues) {
-                isBusy = true;
+                hasRequest = true;
             }
         }
 
-        /** Must follow each {@link #requestSent}; callable on any thread. */
+        /** Must follow {@link #requestSent} in an asynchronous update that goes on; callable on any thread. */
         public void requestEnded() {
             synchronized (queues) {
-                becomeIdle();
+                hasRequest = false;
+                queue.progressAt = platform.nanoTime();
             }
-        }
-
-        private void becomeIdle() {
-            isBusy = false;
-            queue.progressAt = platform.nanoTime();
         }
 
         /**
@@ -359,14 +356,11 @@ public final class UpdateQueues {
             offer = work;
         }
 
-        /**
-         * Returns the offers of the waiting turns, in their order. Blocking and asynchronous turns are kept apart, because
-         * the former may overtake the latter.
-         */
+        /** Returns the offers of the waiting turns, in their order. */
         public List<Object> waitingOffers() {
             synchronized (queues) {
                 return queue.waiting.stream()
-                        .filter(turn -> turn.offer != null && turn.isBlocking == isBlocking)
+                        .filter(turn -> turn.offer != null)
                         .map(turn -> turn.offer)
                         .toList();
             }

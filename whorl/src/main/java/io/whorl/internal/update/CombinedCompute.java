@@ -180,6 +180,8 @@ public final class CombinedCompute<V> implements KeyUpdate<Void> {
             if (value == stored) {
                 return Optional.empty();
             }
+            // From here on, a follower that overtook the leader could not know whether its change is written.
+            turn.requestSent();
             value = applyAll(recruit(), value);
             if (value.isEmpty()) {
                 return Optional.of(view.deleteIfUnchanged(result));
@@ -199,9 +201,19 @@ public final class CombinedCompute<V> implements KeyUpdate<Void> {
             return value;
         }
 
+        private void advanceFollowers(ComputePhase next) {
+            followers.forEach(follower -> follower.advanceFor(CombinedCompute.this, next));
+        }
+
+        /** A blocking follower may occupy the callback executor, and then overtakes an asynchronous leader. */
+        @Override
+        void previewOutcome(boolean isApplied) {
+            advanceFollowers(isApplied ? ComputePhase.DONE : ComputePhase.WAITING);
+        }
+
         @Override
         void onNotApplied() {
-            followers.forEach(follower -> follower.advanceFor(CombinedCompute.this, ComputePhase.WAITING));
+            advanceFollowers(ComputePhase.WAITING);
         }
 
         @Override
@@ -211,7 +223,7 @@ public final class CombinedCompute<V> implements KeyUpdate<Void> {
 
         @Override
         Void result() {
-            followers.forEach(follower -> follower.advanceFor(CombinedCompute.this, ComputePhase.DONE));
+            advanceFollowers(ComputePhase.DONE);
             followers.clear();
             return null;
         }

@@ -1,5 +1,6 @@
 package io.whorl.internal.update;
 
+import io.whorl.core.message.Failure;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
 import io.whorl.api.Quorums;
@@ -82,6 +83,9 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
 
     /** Called when the last result of {@link #writeAfter} is known not to have been applied. */
     void onNotApplied() {}
+
+    /** Called on any thread as soon as the outcome of an asynchronous call's write is known. Must not block. */
+    void previewOutcome(boolean isApplied) {}
 
     /** Returns a value that is equal for calls that can share one result. */
     Object request() {
@@ -232,6 +236,18 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
         @Override
         public void send(Gateway gateway, Callback<WriteResult> callback) {
             view.submit(gateway, view.writeRequest(key, write), view.writing(timeoutNanos), callback);
+        }
+
+        @Override
+        public void previewResult(WriteResult result) {
+            previewOutcome(result.conflict().isEmpty());
+        }
+
+        @Override
+        public void previewFailure(Failure failure) {
+            if (failure.outcome() == Outcome.NOT_APPLIED) {
+                previewOutcome(false);
+            }
         }
 
         @Override

@@ -149,12 +149,14 @@ public record UpdateLoop<R>(RequestDispatcher requests, KeyUpdate<R> update) imp
             requests.sendDirect(request, new Callback<>() {
                 @Override
                 public void onSuccess(T result) {
+                    request.previewResult(result);
                     turn.requestEnded();
                     nextStep.onSuccess(result);
                 }
 
                 @Override
                 public void onFailure(Failure failure) {
+                    request.previewFailure(failure);
                     turn.requestEnded();
                     nextStep.onFailure(failure);
                 }

@@ -1,5 +1,6 @@
 package io.whorl.internal.update;
 
+import io.whorl.core.message.Failure;
 import io.whorl.internal.request.RequestSender;
 import java.util.function.Supplier;
 
@@ -20,6 +21,12 @@ public sealed interface UpdateStep<R> {
 
         /** Returns the timeout with which the request is sent. */
         long timeoutNanos();
+
+        /** Shows the result of an asynchronous call's request before that waits for the callback executor. Must not block. */
+        default void previewResult(T result) {}
+
+        /** Like {@link #previewResult}, for a failure. */
+        default void previewFailure(Failure failure) {}
 
         UpdateStep<R> onResult(T result);
 
