@@ -10,9 +10,13 @@ package io.whorl.core.congestion;
  * responses do not open it for a burst of large ones.
  *
  * <p>Many transfers can share a link, and a record cannot be split, so even the smallest window can be too large. The
- * transfer then pauses between its messages, and doubles the pause until the queue has drained.
+ * transfer then pauses between its messages, and doubles the pause until the queue has drained. With large records, the transfers of
+ * a node also {@linkplain LargeRecordTurn take turns}.
  */
 public final class TransferWindow {
+    /** Smaller records never wait for a {@linkplain #nanosUntilTurn turn}. */
+    public static final int LARGE_RECORD_BYTES = 64 << 10;
+
     private static final long SECOND = 1_000_000_000L;
 
     /** The delay that a transfer may cause, in addition to a quarter of the shortest round trip. */
@@ -40,6 +44,7 @@ public final class TransferWindow {
     private static final long MIN_BYTES_PER_SECOND = 32 << 10;
 
     private final int minBytes;
+    private final LargeRecordTurn turn;
     private int size;
     private long inFlight;
     private long delivered;
@@ -63,8 +68,14 @@ public final class TransferWindow {
      */
     public record WindowShare(long bytes, long sentAt, long deliveredBefore) {}
 
-    /** @param minBytes the smallest size of the window, and half of its initial size */
+    /** Creates a window that takes no turns with others. */
     public TransferWindow(int minBytes) {
+        this(minBytes, new LargeRecordTurn());
+    }
+
+    /** @param minBytes the smallest size of the window, and half of its initial size */
+    public TransferWindow(int minBytes, LargeRecordTurn turn) {
+        this.turn = turn;
         this.minBytes = minBytes;
         restart();
     }
@@ -109,6 +120,22 @@ public final class TransferWindow {
         return pauseNanos == 0 ? 0 : Math.max(0, pauseNanos - (now - respondedAt));
     }
 
+    /**
+     * Returns 0 if a request for records of this size may be sent now, and otherwise the time after which to ask again. A large
+     * record needs the node's turn unless the window holds two of them. The turn ends with the last request in flight.
+     */
+    public long nanosUntilTurn(long recordBytes, long now) {
+        boolean needsTurn = recordBytes >= LARGE_RECORD_BYTES && 2 * recordBytes > size;
+        return !needsTurn || turn.tryTake(this, now) ? 0 : LargeRecordTurn.POLL_NANOS;
+    }
+
+    /** Ends the turn unless a request is in flight. The next turn may begin at the given time. */
+    public void releaseTurn(long freeAt) {
+        if (inFlight == 0) {
+            turn.release(this, freeAt);
+        }
+    }
+
     /** Counts a request as in flight, with the bytes that it is expected to transfer. */
     public WindowShare reserve(long bytes, long now) {
         inFlight += bytes;
@@ -118,6 +145,7 @@ public final class TransferWindow {
     /** Ends a request that has transferred nothing, or will get no response. */
     public void cancel(WindowShare share) {
         inFlight -= share.bytes;
+        releaseTurn(share.sentAt);
     }
 
     /** Records the round trip of a small message that has no share, unless the transfer has proved slower. */
@@ -129,7 +157,13 @@ public final class TransferWindow {
 
     /** Ends a request that has transferred the given bytes, and adapts the window. */
     public void complete(WindowShare share, long bytes, long now) {
-        cancel(share);
+        inFlight -= share.bytes;
+        adapt(share, bytes, now);
+        // The node's other transfers would otherwise fill the pause.
+        releaseTurn(now + Math.min(pauseNanos, now - share.sentAt));
+    }
+
+    private void adapt(WindowShare share, long bytes, long now) {
         delivered += bytes;
         respondedAt = now;
         long roundTrip = Math.max(1, now - share.sentAt);

@@ -1,5 +1,6 @@
 package io.whorl.core.coordinate;
 
+import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Message;
 import io.whorl.core.ring.NodeId;
@@ -52,6 +53,9 @@ public interface PeerNetwork {
 
     /** Returns the monitor that the requests of all lanes feed. */
     PeerMonitor monitor();
+
+    /** Returns the turn that the transfers of all lanes share. */
+    LargeRecordTurn largeRecordTurn();
 
     /** Returns the incarnation of this node. */
     long ownIncarnation();

@@ -1,5 +1,6 @@
 package io.whorl.core.coordinate;
 
+import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.api.NodeEvent;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
@@ -252,7 +253,12 @@ public final class ShardContext implements ReplicaContext {
         return zone;
     }
 
-    /** Returns true if both this node and the peer have zones, and those differ. */
+    @Override
+    public LargeRecordTurn largeRecordTurn() {
+        return node.network.largeRecordTurn();
+    }
+
+    @Override
     public boolean isInOtherZone(NodeId peer) {
         if (zone.isEmpty()) {
             return false;

@@ -183,7 +183,7 @@ public final class HintDispatcher {
         /** Batches that have timed out, and whose response may still arrive. */
         private final Map<Long, SentBatch> late = new LinkedHashMap<>();
 
-        private final TransferWindow window = new TransferWindow(MIN_WINDOW_BYTES);
+        private final TransferWindow window = new TransferWindow(MIN_WINDOW_BYTES, shard.largeRecordTurn());
         /** The share of the batch that is on its way to another node, or null. */
         private WindowShare share;
 
@@ -199,6 +199,9 @@ public final class HintDispatcher {
         private ReplicaId replica;
 
         private byte[] after;
+        /** The size of the hint that waits for the node's turn, or 0. It saves reading that hint for each attempt. */
+        private long waitingBytes;
+
         private boolean inPass;
         private boolean failedInPass;
         private int failures;
@@ -326,9 +329,20 @@ public final class HintDispatcher {
             } else if (!shard.isReachable(target) && !hasMoved()) {
                 rewind();
                 stepAfter(jittered(options.interval()));
-            } else {
+            } else if (tryTakeTurn(waitingBytes)) {
                 sendNext();
+                window.releaseTurn(shard.now());
             }
+        }
+
+        /** Returns false if a hint of this size has to wait, and repeats the step later in that case. */
+        private boolean tryTakeTurn(long hintBytes) {
+            long delay = window.nanosUntilTurn(hintBytes, shard.now());
+            waitingBytes = delay == 0 ? 0 : hintBytes;
+            if (delay > 0) {
+                stepAfter(delay);
+            }
+            return delay == 0;
         }
 
         private void sendNext() {
@@ -393,7 +407,10 @@ public final class HintDispatcher {
         }
 
         private void send(List<NodeId> to, StoredHints.HintBatch batch) {
-            dispatch(SentBatch.first(requestIds.getAsLong(), replica, lastSlotChange(replica), to, batch));
+            SentBatch sent = SentBatch.first(requestIds.getAsLong(), replica, lastSlotChange(replica), to, batch);
+            if (tryTakeTurn(sent.bytes() / batch.hints().size())) {
+                dispatch(sent);
+            }
         }
 
         private void dispatch(SentBatch sent) {

@@ -1,5 +1,6 @@
 package io.whorl.core.register;
 
+import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage;
@@ -118,6 +119,11 @@ public interface RegisterContext {
     /** Returns the time within which the fastest other replica node usually responds, or 0 if that is unknown. */
     default long usualResponseNanos(RegisterSlots slots) {
         return 0;
+    }
+
+    /** Returns the turn that the node's transfers share. By default, a transfer shares it with no other. */
+    default LargeRecordTurn largeRecordTurn() {
+        return new LargeRecordTurn();
     }
 
     /** Returns true if all replica nodes understand digests, and a value of this size is worth one. */

@@ -36,6 +36,10 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     /** A lost request must be repeated well within a caller's timeout. */
     private static final long MAX_RESPONSE_NANOS = 600_000_000L;
 
+    /** The first retry allows for a link of 4 Mbit/s, and each further one for a narrower link. */
+    private static final long NANOS_PER_BYTE = 2_000;
+
+    private static final long MAX_TRANSFER_NANOS = 2_000_000_000L;
     private static final int MIN_BULK_BYTES = 1 << 10;
     private static final long BULK_RETRY_NANOS = 3_000_000_000L;
     private static final int MAX_BULK_RETRY_FACTOR = 4;
@@ -159,18 +163,26 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     public void onTick() {
         long now = context.now();
         long waitedNanos = now - sentAt;
-        if (!ended
-                && waitedNanos >= RETRY_INTERVAL_NANOS
-                && waitedNanos
-                        >= RETRY_INTERVAL_NANOS
-                                + Math.max(
-                                        context.distanceNanos(slots),
-                                        Math.min(MAX_RESPONSE_NANOS, context.usualResponseNanos(slots)))) {
+        if (!ended && waitedNanos >= RETRY_INTERVAL_NANOS && waitedNanos >= RETRY_INTERVAL_NANOS + responseNanos()) {
             sentAt = now;
             retries++;
             resend(now);
             endIfEnough();
         }
+    }
+
+    private long responseNanos() {
+        long usualNanos = Math.min(MAX_RESPONSE_NANOS, context.usualResponseNanos(slots));
+        return Math.max(context.distanceNanos(slots), Math.max(usualNanos, transferNanos()));
+    }
+
+    /** Returns the time for a large value to cross a narrow link. For a read, the first response shows the value's size. */
+    private long transferNanos() {
+        RegisterRecord read = newest();
+        long bytes = read == null || read.isRemoved() ? request.bytes() : read.value().length;
+        return bytes < MIN_BULK_BYTES || isMajority()
+                ? 0
+                : Math.min(MAX_TRANSFER_NANOS, bytes * NANOS_PER_BYTE * (retries + 1));
     }
 
     /**

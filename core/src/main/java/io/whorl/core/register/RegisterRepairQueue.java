@@ -17,21 +17,27 @@ final class RegisterRepairQueue {
     /** What the messages of a repair need apart from the key and the value. */
     private static final int OVERHEAD_BYTES = 128;
 
+    private static final int UNREAD = -1;
+
     private record QueuedRepair(ByteKey key, Runnable onDone) {}
 
     private final RegisterContext context;
     private final TermWriter writer;
-    private final TransferWindow window = new TransferWindow(MIN_WINDOW_BYTES);
+    private final TransferWindow window;
     private final Queue<QueuedRepair> queue = new ArrayDeque<>();
 
     /** The estimate for a value that this node lacks. */
     private int lastValueBytes = MIN_WINDOW_BYTES;
+
+    /** The size of the first queued value, or {@link #UNREAD}. It saves reading that value again while it waits. */
+    private int nextValueBytes = UNREAD;
 
     private boolean isPausing;
 
     RegisterRepairQueue(RegisterContext context, TermWriter writer) {
         this.context = context;
         this.writer = writer;
+        this.window = new TransferWindow(MIN_WINDOW_BYTES, context.largeRecordTurn());
     }
 
     /** @param onDone not called if the term ends first */
@@ -56,24 +62,34 @@ final class RegisterRepairQueue {
     private void startRepairs() {
         while (!queue.isEmpty() && !isPausing && window.freeBytes() > 0) {
             long pauseNanos = window.pauseNanos(context.now());
+            if (pauseNanos == 0) {
+                pauseNanos = window.nanosUntilTurn(nextValueBytes(), context.now());
+            }
             if (pauseNanos > 0) {
                 isPausing = true;
                 context.schedule(pauseNanos, () -> {
                     isPausing = false;
                     startRepairs();
                 });
-            } else {
+            } else if (!queue.isEmpty()) { // Reading a damaged value may have ended the term.
                 start(queue.remove());
             }
         }
     }
 
+    private int nextValueBytes() {
+        if (nextValueBytes == UNREAD) {
+            RegisterRecord local =
+                    StorageFailure.getUnlessQuarantined(() -> writer.localRecord(queue.element().key), failure -> null);
+            nextValueBytes = local == null ? lastValueBytes : valueBytes(local);
+        }
+        return nextValueBytes;
+    }
+
     private void start(QueuedRepair repair) {
         int keyBytes = OVERHEAD_BYTES + repair.key.bytes().length;
-        RegisterRecord local =
-                StorageFailure.getUnlessQuarantined(() -> writer.localRecord(repair.key), failure -> null);
-        TransferWindow.WindowShare share =
-                window.reserve(keyBytes + (local == null ? lastValueBytes : valueBytes(local)), context.now());
+        TransferWindow.WindowShare share = window.reserve(keyBytes + nextValueBytes, context.now());
+        nextValueBytes = UNREAD;
         writer.submit(new RegisterRepair(context, writer, repair.key, stored -> {
             lastValueBytes = valueBytes(stored);
             window.complete(share, keyBytes + lastValueBytes, context.now());

@@ -38,7 +38,7 @@ final class PeerRepair {
     private final RepairRateLimiter limiter;
     private final RepairThrottle throttle;
     private final OtherSources otherSources;
-    private final RepairWindow window = new RepairWindow();
+    private final RepairWindow window;
     private final SummaryExchange summaries;
     private final Map<ReplicaId, RepairExchange> exchanges = new TreeMap<>();
 
@@ -78,6 +78,7 @@ final class PeerRepair {
         this.permits = permits;
         this.limiter = limiter;
         this.throttle = throttle;
+        this.window = new RepairWindow(shard.largeRecordTurn());
         this.summaries = new SummaryExchange(peer, shard, requestIds, settings);
     }
 
@@ -343,6 +344,9 @@ final class PeerRepair {
             }
             long delay = limiter.hasCapacity(now) ? window.pauseNanos(now) : limiter.delayNanos();
             int maxBytes = window.allowance(exchange, now);
+            if (delay == 0 && maxBytes > 0) {
+                delay = window.nanosUntilTurn(exchange, shard.isInOtherZone(peer), now);
+            }
             if (delay > 0 || maxBytes == 0) {
                 due.addFirst(exchange);
                 scheduleRetry(delay);
@@ -354,6 +358,8 @@ final class PeerRepair {
                 open.add(exchange);
                 window.onSent(exchange, now);
                 limiter.spend(settings.batchBytes());
+            } else {
+                window.onNotSent(now);
             }
         }
     }

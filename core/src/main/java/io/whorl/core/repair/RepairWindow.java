@@ -1,5 +1,6 @@
 package io.whorl.core.repair;
 
+import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.congestion.TransferWindow;
 import io.whorl.core.congestion.TransferWindow.WindowShare;
 import io.whorl.core.ring.ReplicaId;
@@ -18,11 +19,15 @@ final class RepairWindow {
     /** About what a request and a response without records take. */
     private static final int MIN_SHARE_BYTES = 256;
 
-    private final TransferWindow window = new TransferWindow(MIN_WINDOW_BYTES);
+    private final TransferWindow window;
     private final Map<ReplicaId, WindowShare> shares = new TreeMap<>();
 
     /** By bucket, the recent size of a record. */
     private final Map<Long, Long> recordSizes = new TreeMap<>();
+
+    RepairWindow(LargeRecordTurn turn) {
+        this.window = new TransferWindow(MIN_WINDOW_BYTES, turn);
+    }
 
     /** Returns the bytes for which the exchange's next request may ask, or 0 if it must wait for a response. */
     int allowance(RepairExchange exchange, long now) {
@@ -42,6 +47,22 @@ final class RepairWindow {
 
     long pauseNanos(long now) {
         return window.pauseNanos(now);
+    }
+
+    /**
+     * See {@link TransferWindow#nanosUntilTurn}. After a cut between zones, all windows begin at the same moment. They therefore
+     * expect large records until they have received one.
+     */
+    long nanosUntilTurn(RepairExchange exchange, boolean isOtherZone, long now) {
+        if (exchange.expectedRecords() == 0) {
+            return 0;
+        }
+        boolean mayBeLarge = isOtherZone && recordSizes.isEmpty() && exchange.dotsBehind() > 0;
+        return window.nanosUntilTurn(mayBeLarge ? TransferWindow.LARGE_RECORD_BYTES : recordBytes(exchange), now);
+    }
+
+    void onNotSent(long now) {
+        window.releaseTurn(now);
     }
 
     void onSent(RepairExchange exchange, long now) {

@@ -1,5 +1,6 @@
 package io.whorl.core.replica;
 
+import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.api.NodeEvent;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
@@ -58,6 +59,16 @@ public interface ReplicaContext {
     /** Returns true if the node is connected, but has stopped answering the requests of this node's callers. */
     default boolean isSilent(NodeId node) {
         return false;
+    }
+
+    /** Returns true if both this node and the peer have zones, and those differ. */
+    default boolean isInOtherZone(NodeId peer) {
+        return false;
+    }
+
+    /** Returns the turn that the node's transfers share. By default, a transfer shares it with no other. */
+    default LargeRecordTurn largeRecordTurn() {
+        return new LargeRecordTurn();
     }
 
     /** Returns true if a hint on some member may still deliver a write that no replica knows of. */

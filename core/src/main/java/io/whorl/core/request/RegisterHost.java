@@ -1,5 +1,6 @@
 package io.whorl.core.request;
 
+import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.RequestFailures;
@@ -370,6 +371,11 @@ public final class RegisterHost implements RegisterContext {
     @Override
     public boolean isSilent(NodeId peer) {
         return shard.peers().monitor().isSilent(peer);
+    }
+
+    @Override
+    public LargeRecordTurn largeRecordTurn() {
+        return shard.largeRecordTurn();
     }
 
     @Override

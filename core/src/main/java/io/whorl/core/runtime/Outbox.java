@@ -1,5 +1,6 @@
 package io.whorl.core.runtime;
 
+import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.coordinate.PeerNetwork;
@@ -36,6 +37,7 @@ public final class Outbox implements PeerNetwork {
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong forwards = new AtomicLong();
     private final LaneProbes probes;
+    private final LargeRecordTurn largeRecordTurn = new LargeRecordTurn();
     private volatile long asOf;
     private volatile boolean isReady;
 
@@ -54,6 +56,11 @@ public final class Outbox implements PeerNetwork {
     @Override
     public PeerMonitor monitor() {
         return probes.monitor();
+    }
+
+    @Override
+    public LargeRecordTurn largeRecordTurn() {
+        return largeRecordTurn;
     }
 
     /** Returns the newest freeze for which this node has reported durably. Every envelope carries this number. */

@@ -7,8 +7,11 @@ import org.junit.jupiter.api.Test;
 class TransferWindowTest {
     private static final long MILLI = 1_000_000L;
     private static final int MIN = 8_000;
+    private static final int LARGE = 1_000_000;
 
-    private final TransferWindow window = new TransferWindow(MIN);
+    private final LargeRecordTurn turn = new LargeRecordTurn();
+    private final TransferWindow window = new TransferWindow(MIN, turn);
+    private final TransferWindow other = new TransferWindow(MIN, turn);
     private long now;
 
     private void transfer(long bytes, long millis) {
@@ -45,6 +48,35 @@ class TransferWindowTest {
         fill(15, 400, 1_000_000);
         assertThat(window.freeBytes()).isGreaterThan(250_000);
         assertThat(window.pauseNanos(now)).isZero();
+    }
+
+    @Test
+    void the_windows_of_a_node_alternate_with_large_records_but_not_with_small_ones() {
+        assertThat(window.nanosUntilTurn(LARGE, now)).isZero();
+        assertThat(other.nanosUntilTurn(LARGE, now)).isPositive();
+        assertThat(other.nanosUntilTurn(MIN, now)).isZero();
+
+        transfer(LARGE, 400);
+
+        assertThat(window.nanosUntilTurn(LARGE, now)).isPositive();
+        assertThat(other.nanosUntilTurn(LARGE, now)).isZero();
+    }
+
+    @Test
+    void a_turn_ends_without_a_response() {
+        assertThat(window.nanosUntilTurn(LARGE, now)).isZero();
+        window.reserve(LARGE, now);
+
+        assertThat(other.nanosUntilTurn(LARGE, LargeRecordTurn.MAX_HOLD_NANOS - 1)).isPositive();
+        assertThat(other.nanosUntilTurn(LARGE, LargeRecordTurn.MAX_HOLD_NANOS)).isZero();
+    }
+
+    @Test
+    void needs_no_turn_on_a_fast_link() {
+        transfer(LARGE, 5);
+        assertThat(other.nanosUntilTurn(LARGE, now)).isZero();
+
+        assertThat(window.nanosUntilTurn(LARGE, now)).isZero();
     }
 
     @Test

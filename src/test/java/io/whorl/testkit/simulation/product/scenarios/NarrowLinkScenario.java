@@ -38,7 +38,9 @@ public final class NarrowLinkScenario implements Scenario {
     private static final int NODES = 6;
     private static final List<Long> BANDWIDTHS = List.of(125_000L, 500_000L, 2_500_000L);
     private static final List<Integer> VALUE_SIZES = List.of(4_000, 10_000, 20_000);
-    private static final int TOTAL_BYTES = 3_000_000;
+    private static final int MIN_TOTAL_BYTES = 3_000_000;
+    private static final int MIN_KEYS = 30;
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration MAX_READ_TIME = Duration.ofSeconds(1);
 
     /** What crosses the link. */
@@ -76,7 +78,7 @@ public final class NarrowLinkScenario implements Scenario {
         this.world = world;
         this.bytesPerSecond = bytesPerSecond;
         this.valueBytes = valueBytes;
-        this.keys = TOTAL_BYTES / valueBytes;
+        this.keys = Math.max(MIN_KEYS, MIN_TOTAL_BYTES / valueBytes);
         cluster = world.cluster("simulated")
                 .nodes(NODES)
                 .without(EnumSet.allOf(FaultClass.class))
@@ -114,6 +116,10 @@ public final class NarrowLinkScenario implements Scenario {
         return whorl.bucket("photos", Codec.utf8(), Codec.bytes());
     }
 
+    private long totalBytes() {
+        return (long) keys * valueBytes;
+    }
+
     private void load() {
         load(0, keys);
     }
@@ -147,7 +153,7 @@ public final class NarrowLinkScenario implements Scenario {
         check(
                 link,
                 work,
-                (long) farReplicas * TOTAL_BYTES,
+                farReplicas * totalBytes(),
                 cluster.node(NODES - 1),
                 () -> repaired.isDone()
                         && near.stream()
@@ -181,7 +187,7 @@ public final class NarrowLinkScenario implements Scenario {
         check(
                 link,
                 work,
-                TOTAL_BYTES,
+                totalBytes(),
                 cluster.node(joiner.index()),
                 () -> cluster.registry()
                         .newestState()
@@ -210,7 +216,7 @@ public final class NarrowLinkScenario implements Scenario {
             world.spawn("first writer", () -> load(0, keys / 2));
             world.spawn("second writer", () -> load(keys / 2, keys));
         }
-        check(link, work, TOTAL_BYTES, client, () -> received.size() == keys);
+        check(link, work, totalBytes(), client, () -> received.size() == keys);
     }
 
     private void check(
@@ -233,6 +239,12 @@ public final class NarrowLinkScenario implements Scenario {
         isDone = true;
         world.home().platform().join(reads);
         times.sort(null);
+        long slowest = times.get(times.size() - 1);
+        if (slowest > DEFAULT_TIMEOUT.toNanos()) {
+            world.fail(
+                    Checker.LATE_OUTCOME,
+                    "during " + work + " at " + bytesPerSecond + " bytes/s, a read took " + slowest / Kernel.MILLI + " ms");
+        }
         long median = times.get((times.size() - 1) / 2);
         if (median > MAX_READ_TIME.toNanos()) {
             world.fail(

@@ -1,5 +1,17 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.provider.ValueSource;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.ArrayList;
+import java.util.List;
+import io.whorl.testkit.simulation.product.NarrowLink;
+import io.whorl.testkit.simulation.world.SimulatedHost;
+import io.whorl.api.Codec;
+import io.whorl.api.Registers;
+import io.whorl.testkit.simulation.FaultClass;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,5 +30,34 @@ class NarrowLinkScenarioTest {
     @EnumSource(names = {"PULLS", "HINTS", "LISTING"})
     void large_values_cross_twenty_megabits_at_most_twice(NarrowLinkScenario.BackgroundWork work) {
         VirtualTime.run(world -> new NarrowLinkScenario().run(world, work, 2_500_000, 100_000));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void values_of_a_megabyte_leave_room_for_reads_on_twenty_megabits(NarrowLinkScenario.BackgroundWork work) {
+        VirtualTime.run(world -> new NarrowLinkScenario().run(world, work, 2_500_000, 1_000_000));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void a_large_register_is_not_sent_again_while_it_is_on_its_way(int caller) {
+        VirtualTime.run(world -> {
+            SimulatedCluster cluster = world.cluster("simulated").nodes(3).without(EnumSet.allOf(FaultClass.class)).start();
+            Registers<String, byte[]> originals = cluster.node(caller).registers("originals", Codec.utf8(), Codec.bytes());
+            originals.get("photo");
+            cluster.settle();
+            List<SimulatedHost> far = new ArrayList<>(cluster.hosts());
+            List<SimulatedHost> near = List.of(far.remove(caller));
+            NarrowLink link = new NarrowLink(world, cluster.network(), near, far, 2_500_000);
+
+            originals.putIfAbsent("photo", new byte[600_000]);
+            world.sleep(Duration.ofSeconds(10));
+            for (int i = 0; i < 3; i++) {
+                assertThat(originals.get("photo")).isPresent();
+            }
+            world.sleep(Duration.ofSeconds(10));
+
+            assertThat(link.bytes() / 600_000).as("two copies for each of the four calls").isLessThanOrEqualTo(8);
+        });
     }
 }

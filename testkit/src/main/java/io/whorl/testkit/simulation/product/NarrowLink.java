@@ -54,7 +54,8 @@ public final class NarrowLink {
         }
     }
 
-    private long bytes() {
+    /** Returns the bytes that have crossed the link in either direction. */
+    public long bytes() {
         return outward.bytes() + inward.bytes();
     }
 }

@@ -1,0 +1,43 @@
+package io.whorl.core.congestion;
+
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * Lets the {@link TransferWindow}s of one node take turns with records that are large for their link. A window cannot be smaller
+ * than one record, and a node has windows for each lane and peer. One megabyte from each of them would fill a narrow link for longer
+ * than a caller's timeout. Thread-safe.
+ */
+public final class LargeRecordTurn {
+    /** The windows belong to different lanes, so they poll. */
+    static final long POLL_NANOS = 25_000_000L;
+
+    /** A peer that does not respond holds up the other transfers for this long at most. */
+    static final long MAX_HOLD_NANOS = 3_000_000_000L;
+
+    private record TurnHolder(TransferWindow window, boolean isSending, long until) {}
+
+    private final AtomicReference<TurnHolder> holder = new AtomicReference<>();
+
+    public LargeRecordTurn() {}
+
+    /** Returns true if the window has the turn now. */
+    boolean tryTake(TransferWindow window, long now) {
+        TurnHolder last = holder.get();
+        if (last != null) {
+            // The previous holder waits a little longer, so that the others get their turns.
+            long freeAt = last.window == window ? last.until + POLL_NANOS : last.until;
+            if (now - freeAt < 0) {
+                return last.window == window && last.isSending && now - last.until < 0;
+            }
+        }
+        return holder.compareAndSet(last, new TurnHolder(window, true, now + MAX_HOLD_NANOS));
+    }
+
+    /** Ends the window's turn, if it has one. The next turn may begin at the given time. */
+    void release(TransferWindow window, long freeAt) {
+        TurnHolder last = holder.get();
+        if (last != null && last.window == window && last.isSending) {
+            holder.compareAndSet(last, new TurnHolder(window, false, freeAt));
+        }
+    }
+}
