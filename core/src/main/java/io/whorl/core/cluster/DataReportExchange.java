@@ -48,7 +48,7 @@ public final class DataReportExchange {
     private static final int COUNTS_PER_ESTIMATE = 16;
 
     /** The records that each call of {@link #countPeriodically} may read on average, plus one for each stored batch. */
-    private static final int RECORDS_PER_CALL = 256;
+    private static final int RECORDS_PER_CALL = 64;
 
     private static final int MAX_CALLS_PER_RECOUNT = 120;
 
