@@ -1,7 +1,5 @@
 package io.whorl.disks;
 
-import org.rocksdb.SstFileReaderIterator;
-import org.rocksdb.ReadOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
@@ -19,8 +17,10 @@ import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
+import org.rocksdb.SstFileReaderIterator;
 
 /** The ways in which a file of a data directory is damaged. */
 enum FileDamage {

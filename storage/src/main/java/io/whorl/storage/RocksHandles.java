@@ -1,9 +1,9 @@
 package io.whorl.storage;
 
-import io.whorl.storage.directory.DataDirectory;
-import io.whorl.storage.directory.DurableMarker;
 import io.whorl.core.spi.Space;
 import io.whorl.storage.RocksMemory.RocksMemoryLease;
+import io.whorl.storage.directory.DataDirectory;
+import io.whorl.storage.directory.DurableMarker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;

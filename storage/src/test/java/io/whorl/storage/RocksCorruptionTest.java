@@ -1,8 +1,5 @@
 package io.whorl.storage;
 
-import java.nio.ByteBuffer;
-import java.util.HashSet;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -14,10 +11,13 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -145,7 +145,8 @@ class RocksCorruptionTest {
 
         open(pristine).close();
 
-        assertThat(pristine.resolve("rocks")).isDirectoryNotContaining(file -> file.toString().endsWith(recovered));
+        assertThat(pristine.resolve("rocks"))
+                .isDirectoryNotContaining(file -> file.toString().endsWith(recovered));
     }
 
     @Test

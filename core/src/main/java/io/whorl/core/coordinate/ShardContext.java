@@ -1,10 +1,10 @@
 package io.whorl.core.coordinate;
 
-import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.api.NodeEvent;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
+import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.handoff.HintStore;
 import io.whorl.core.message.Message;
 import io.whorl.core.meter.Meters;

@@ -1,7 +1,7 @@
 package io.whorl.core.register;
 
-import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.consensus.RegisterAttributes;

@@ -1,8 +1,8 @@
 package io.whorl.core.request;
 
-import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.liveness.PeerMonitor;

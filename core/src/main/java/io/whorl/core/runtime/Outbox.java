@@ -1,7 +1,7 @@
 package io.whorl.core.runtime;
 
-import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.coordinate.PeerNetwork;
 import io.whorl.core.liveness.PeerMonitor;

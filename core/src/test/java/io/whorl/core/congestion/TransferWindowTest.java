@@ -67,7 +67,8 @@ class TransferWindowTest {
         assertThat(window.nanosUntilTurn(LARGE, now)).isZero();
         window.reserve(LARGE, now);
 
-        assertThat(other.nanosUntilTurn(LARGE, LargeRecordTurn.MAX_HOLD_NANOS - 1)).isPositive();
+        assertThat(other.nanosUntilTurn(LARGE, LargeRecordTurn.MAX_HOLD_NANOS - 1))
+                .isPositive();
         assertThat(other.nanosUntilTurn(LARGE, LargeRecordTurn.MAX_HOLD_NANOS)).isZero();
     }
 

@@ -1,19 +1,14 @@
 package io.whorl.bucket4j;
 
-import java.util.concurrent.Executor;
-import java.util.Random;
-import io.whorl.core.config.Config;
-import io.whorl.internal.HostOptions;
-import java.util.function.UnaryOperator;
-import java.util.ArrayDeque;
-import java.util.Queue;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.github.bucket4j.BucketConfiguration;
 import io.github.bucket4j.distributed.BucketProxy;
 import io.whorl.api.Outcome;
 import io.whorl.api.WhorlException;
+import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.internal.HostOptions;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
@@ -21,7 +16,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

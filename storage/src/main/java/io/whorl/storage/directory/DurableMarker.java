@@ -1,11 +1,11 @@
 package io.whorl.storage.directory;
 
-import java.util.OptionalLong;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -66,7 +66,9 @@ public final class DurableMarker implements AutoCloseable {
     private static long read(RandomAccessFile handle, Path file) throws IOException {
         OptionalLong number = decode(handle);
         if (number.isEmpty()) {
-            LOG.warn("{} is corrupt and will be rewritten; this start cannot check whether synced batches were lost", file);
+            LOG.warn(
+                    "{} is corrupt and will be rewritten; this start cannot check whether synced batches were lost",
+                    file);
         }
         return number.orElse(0);
     }

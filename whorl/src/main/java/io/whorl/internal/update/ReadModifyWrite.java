@@ -1,6 +1,5 @@
 package io.whorl.internal.update;
 
-import io.whorl.core.message.Failure;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
 import io.whorl.api.Quorums;
@@ -13,6 +12,7 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest.ReadRequest;

@@ -243,7 +243,8 @@ public final class NarrowLinkScenario implements Scenario {
         if (slowest > DEFAULT_TIMEOUT.toNanos()) {
             world.fail(
                     Checker.LATE_OUTCOME,
-                    "during " + work + " at " + bytesPerSecond + " bytes/s, a read took " + slowest / Kernel.MILLI + " ms");
+                    "during " + work + " at " + bytesPerSecond + " bytes/s, a read took " + slowest / Kernel.MILLI
+                            + " ms");
         }
         long median = times.get((times.size() - 1) / 2);
         if (median > MAX_READ_TIME.toNanos()) {

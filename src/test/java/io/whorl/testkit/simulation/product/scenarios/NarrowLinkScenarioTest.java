@@ -1,21 +1,22 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.params.provider.ValueSource;
-import java.time.Duration;
-import java.util.EnumSet;
-import java.util.ArrayList;
-import java.util.List;
-import io.whorl.testkit.simulation.product.NarrowLink;
-import io.whorl.testkit.simulation.world.SimulatedHost;
+
 import io.whorl.api.Codec;
 import io.whorl.api.Registers;
 import io.whorl.testkit.simulation.FaultClass;
+import io.whorl.testkit.simulation.product.NarrowLink;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
+import io.whorl.testkit.simulation.world.SimulatedHost;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 @Tag("background")
@@ -42,8 +43,12 @@ class NarrowLinkScenarioTest {
     @ValueSource(ints = {0, 1, 2})
     void a_large_register_is_not_sent_again_while_it_is_on_its_way(int caller) {
         VirtualTime.run(world -> {
-            SimulatedCluster cluster = world.cluster("simulated").nodes(3).without(EnumSet.allOf(FaultClass.class)).start();
-            Registers<String, byte[]> originals = cluster.node(caller).registers("originals", Codec.utf8(), Codec.bytes());
+            SimulatedCluster cluster = world.cluster("simulated")
+                    .nodes(3)
+                    .without(EnumSet.allOf(FaultClass.class))
+                    .start();
+            Registers<String, byte[]> originals =
+                    cluster.node(caller).registers("originals", Codec.utf8(), Codec.bytes());
             originals.get("photo");
             cluster.settle();
             List<SimulatedHost> far = new ArrayList<>(cluster.hosts());
@@ -57,7 +62,9 @@ class NarrowLinkScenarioTest {
             }
             world.sleep(Duration.ofSeconds(10));
 
-            assertThat(link.bytes() / 600_000).as("two copies for each of the four calls").isLessThanOrEqualTo(8);
+            assertThat(link.bytes() / 600_000)
+                    .as("two copies for each of the four calls")
+                    .isLessThanOrEqualTo(8);
         });
     }
 }
