@@ -1,8 +1,10 @@
 package io.whorl.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.api.Bucket;
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.Codec;
 import io.whorl.api.Index;
 import io.whorl.api.IndexField;
@@ -46,6 +48,8 @@ class ValuesWithoutTermTest {
 
             events.delete("lacking");
             assertThat(byTime.to(Instant.EPOCH).countWithoutTerm()).isOne();
+            events.dropIndex(IndexField.instant("/at"));
+            assertThatThrownBy(byTime::countWithoutTerm).isInstanceOf(BucketMismatchException.class);
         });
     }
 }

@@ -28,7 +28,7 @@ final class MissedValuesWarning {
                 .ifPresent(index -> LOG.warn(
                         "The build of the index on {} of bucket '{}' has found no term in {} of this lane's values, which"
                                 + " queries will miss. Unless the field is optional, check its pointer and its type."
-                                + " Index.countWithoutTerm and 'whorl index create' count them in the whole bucket",
+                                + " Index.countWithoutTerm and 'whorl index create' count the unexpired ones in the whole bucket",
                         index.field(),
                         bucket.name(),
                         count)));

@@ -52,6 +52,7 @@ record IndexHandle<T, K, V>(IndexField<T> field, IndexQuery<K, V> query) impleme
 
     @Override
     public long countWithoutTerm() {
+        builtPartitions(query.view().readNanos()); // fails if the index was dropped, which a scan would not notice
         IndexQuery<K, V> unbounded =
                 IndexQuery.all(query.view(), query.partitions().size(), query.index());
         try (Stream<Map.Entry<K, Boolean>> isMissed =

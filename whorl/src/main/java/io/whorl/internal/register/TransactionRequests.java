@@ -405,7 +405,9 @@ final class TransactionRequests implements AutoCloseable {
     private long requireTime() {
         long remaining = remainingNanos();
         if (remaining <= 0) {
-            throw readFailed(timedOut("ran out. Make the body faster, or raise the timeout"));
+            throw readFailed(
+                    timedOut(
+                            "ran out. Make the body faster, run fewer transactions on the same registers at once, or raise the timeout"));
         }
         return remaining;
     }
