@@ -50,6 +50,7 @@ final class SmallHeapProcess {
             switch (arguments[0]) {
                 case "callbacks" -> slowCallbacks(directory);
                 case "views" -> manyViews(directory);
+                case "keys" -> manyKeys(directory);
                 case "putAll" -> largeMap(directory);
                 default -> throw new IllegalArgumentException(arguments[0]);
             }
@@ -83,6 +84,21 @@ final class SmallHeapProcess {
         List<Runnable> previous = delayed;
         delayed = next;
         return previous;
+    }
+
+    private static void manyKeys(Path directory) {
+        Map<Integer, String> map = new TreeMap<>();
+        IntStream.range(0, 800_000).forEach(key -> map.put(key, "on"));
+        try (Whorl node = node(directory).start()) {
+            Bucket<Integer, String> flags = node.bucket("flags", Codec.int32(), Codec.utf8());
+            List<Runnable> calls = List.of(
+                    () -> flags.putAll(map), () -> flags.deleteAll(map.keySet()), () -> flags.getAll(map.keySet()));
+
+            calls.forEach(call -> assertThatThrownBy(call::run)
+                    .isInstanceOf(OverloadedException.class)
+                    .hasMessageContaining("smaller maps"));
+            assertThat(flags.get(0)).isEmpty();
+        }
     }
 
     private static void largeMap(Path directory) {

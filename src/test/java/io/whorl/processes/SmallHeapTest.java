@@ -37,6 +37,11 @@ class SmallHeapTest {
     }
 
     @Test
+    void calls_with_more_keys_than_the_heap_holds_are_rejected() throws Exception {
+        run("keys");
+    }
+
+    @Test
     void views_and_near_caches_share_the_heap() throws Exception {
         run("views");
     }

@@ -35,6 +35,9 @@ public final class BulkOps<K, V> {
     /** If the handle has no timeout, a call gets the node's request timeout plus this much per key. */
     private static final long NANOS_PER_KEY = 1_000_000L;
 
+    /** Values of this size add as much to that timeout as one key. */
+    private static final int BYTES_PER_KEY_TIME = 4 << 10;
+
     private final BucketView<K, V> view;
 
     public BulkOps(BucketView<K, V> view) {
@@ -104,10 +107,10 @@ public final class BulkOps<K, V> {
 
     /** @param isBlocking true if the caller waits for the operation, which may then use the values until its end */
     public PreparedOp<Void> putAll(Map<? extends K, ? extends V> entries, boolean isBlocking) {
-        KeyList<K> list = new KeyList<>(view.encoding());
+        KeyList<K> list = new KeyList<>(view.encoding(), view.requests().platform());
         BulkPuts<K, V> puts = new BulkPuts<>(view, list, isBlocking);
         Objects.requireNonNull(entries, "entries").forEach(puts::add);
-        return writes(RequestKind.PUT, list, puts.keptBytes(), puts);
+        return writes(RequestKind.PUT, list, puts.keptBytes(), puts.totalBytes(), puts);
     }
 
     public PreparedOp<Void> deleteAll(Collection<? extends K> keys) {
@@ -117,29 +120,37 @@ public final class BulkOps<K, V> {
                 RequestKind.DELETE,
                 list,
                 0,
+                0,
                 (node, index, nanos, callback) ->
                         view.submit(node, view.writeRequest(list.bytes(index), delete), view.writing(nanos), callback));
     }
 
     private KeyList<K> list(Collection<? extends K> keys) {
-        KeyList<K> list = new KeyList<>(view.encoding());
+        KeyList<K> list = new KeyList<>(view.encoding(), view.requests().platform());
         Objects.requireNonNull(keys, "keys").forEach(list::add);
         return list;
     }
 
     private PreparedOp<Void> writes(
-            RequestKind kind, KeyList<K> list, long valueBytes, BulkSender.KeySender<WriteResult> sender) {
+            RequestKind kind,
+            KeyList<K> list,
+            long keptBytes,
+            long totalBytes,
+            BulkSender.KeySender<WriteResult> sender) {
         BulkSender<WriteResult> writes = new BulkSender<>(
                 view.requests(),
                 kind,
                 list.requestCount(),
-                timeout(list.requestCount(), view.writing().timeout().isPresent(), view.writeNanos()),
+                timeout(
+                        list.requestCount() + totalBytes / BYTES_PER_KEY_TIME,
+                        view.writing().timeout().isPresent(),
+                        view.writeNanos()),
                 sender);
-        return new PerKeyOp<>(writes.holding(valueBytes), () -> checkWrites(list, writes));
+        return new PerKeyOp<>(writes.holding(keptBytes).discardingResults(), () -> checkWrites(list, writes));
     }
 
     /** Returns the timeout for all requests together. */
-    static long timeout(int requests, boolean hasOwnTimeout, long nanos) {
+    static long timeout(long requests, boolean hasOwnTimeout, long nanos) {
         return hasOwnTimeout ? nanos : nanos + requests * NANOS_PER_KEY;
     }
 

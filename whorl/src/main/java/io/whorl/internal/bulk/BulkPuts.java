@@ -1,6 +1,5 @@
 package io.whorl.internal.bulk;
 
-import io.whorl.api.OverloadedException;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Mutation;
@@ -8,9 +7,7 @@ import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.request.Gateway;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bucket.KeyList;
-import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.BulkSender;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -21,21 +18,22 @@ import java.util.function.Supplier;
  * them. An asynchronous call cannot do that, because its caller may change the values.
  */
 final class BulkPuts<K, V> implements BulkSender.KeySender<WriteResult> {
+    private static final long PUT_OVERHEAD_BYTES = 96;
+
     private final BucketView<K, V> view;
     private final KeyList<K> keys;
     private final boolean isBlocking;
-    private final Platform platform;
     private final long heapBytes;
     private final List<Supplier<Mutation>> puts = new ArrayList<>();
     private long keptBytes;
+    private long totalBytes;
     private Mutation prepared;
 
     BulkPuts(BucketView<K, V> view, KeyList<K> keys, boolean isBlocking) {
         this.view = view;
         this.keys = keys;
         this.isBlocking = isBlocking;
-        this.platform = view.requests().platform();
-        this.heapBytes = platform.maxHeapBytes();
+        this.heapBytes = view.requests().platform().maxHeapBytes();
     }
 
     /** If several keys encode to the same bytes, the last entry wins, as it would with sequential puts. */
@@ -48,21 +46,21 @@ final class BulkPuts<K, V> implements BulkSender.KeySender<WriteResult> {
         }
     }
 
-    /** The fractions are those of {@link MemoryAccount}: the least and the most for requests, and the most for all uses. */
+    /** A sixteenth of the heap is the least that the {@link MemoryAccount} gives to requests. */
     private Supplier<Mutation> encode(V value) {
         Mutation put = view.put(value);
-        if (isBlocking && keptBytes > heapBytes / 16) {
+        totalBytes += put.value().length;
+        if (isBlocking && keptBytes + PUT_OVERHEAD_BYTES * puts.size() > heapBytes / 16) {
             return () -> view.put(value);
         }
-        if (keptBytes > heapBytes / 4 && platform.usedHeapBytes() > heapBytes / 4 * 3) {
-            throw new OverloadedException(
-                    Duration.ofNanos(MemoryAccount.RETRY_NANOS),
-                    "an asynchronous putAll copies its values, which take more than a quarter of the heap of "
-                            + heapBytes
-                            + " bytes; nothing was written. Pass smaller maps, use the blocking putAll, or raise -Xmx");
-        }
+        keys.hold(PUT_OVERHEAD_BYTES + put.value().length);
         keptBytes += put.value().length;
         return () -> put;
+    }
+
+    /** Returns the size of all encoded values. */
+    long totalBytes() {
+        return totalBytes;
     }
 
     /** Returns the size of the encoded values that the call keeps. */

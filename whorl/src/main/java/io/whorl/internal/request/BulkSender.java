@@ -52,6 +52,8 @@ public final class BulkSender<T> {
     private static final int RESUME_AFTER_BACKOFF = -1;
     private static final int ALL_COMPLETED = -2;
 
+    private static final Object SUCCEEDED = new Object();
+
     private final RequestDispatcher requests;
     private final Platform platform;
     private final RequestKind kind;
@@ -81,6 +83,7 @@ public final class BulkSender<T> {
     private volatile long backoffEnd;
 
     private long argumentBytes;
+    private boolean keepsResults = true;
 
     /** Null in a blocking call, whose memory belongs to the calling thread. */
     private BulkCharge charge;
@@ -121,6 +124,12 @@ public final class BulkSender<T> {
     /** Declares the size of the encoded values that the call keeps until it ends. Returns this sender. */
     public BulkSender<T> holding(long bytes) {
         argumentBytes = bytes;
+        return this;
+    }
+
+    /** Keeps a placeholder as the outcome of each successful request, which saves most of the call's heap. Returns this sender. */
+    public BulkSender<T> discardingResults() {
+        keepsResults = false;
         return this;
     }
 
@@ -355,11 +364,11 @@ public final class BulkSender<T> {
 
         @Override
         public void onSuccess(T result) {
-            long bytes = charge == null ? 0 : ResultSize.of(result);
+            long bytes = charge == null || !keepsResults ? 0 : ResultSize.of(result);
             if (bytes > 0 && !charge.tryAdd(bytes)) {
                 // No retry: calls that hold parts of their results would wait for each other.
                 outcomes.compareAndSet(index, null, RequestFailures.noMemory(requests.memory()));
-            } else if (outcomes.compareAndSet(index, null, result)) {
+            } else if (outcomes.compareAndSet(index, null, keepsResults ? result : SUCCEEDED)) {
                 requests.recorder().succeeded(kind, startedAt);
             }
             if (throttled) {
