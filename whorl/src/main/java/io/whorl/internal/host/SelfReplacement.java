@@ -134,7 +134,7 @@ public final class SelfReplacement {
             throw damage;
         }
         LOG.warn(
-                "The damaged database is set aside as {}, and this node asks to be rebuilt from the other members. The damage: {}",
+                "The damaged database is set aside as {}, and this node asks to be rebuilt from the other members. If they refuse, the database is put back, and the advice at the end of this message applies. The damage: {}",
                 setAside.latest().orElseThrow(),
                 damage.getMessage());
         rejoining = Optional.of(note);
