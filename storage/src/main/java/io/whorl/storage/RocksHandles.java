@@ -156,19 +156,18 @@ final class RocksHandles implements AutoCloseable {
         descriptors.forEach(family -> family.getOptions().setDisableAutoCompactions(!compacts));
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         ManifestSeal.check(database);
-        WalLinks.create(database);
-        db = register(RocksDB.open(dbOptions, database.toString(), descriptors, handles));
-        for (ColumnFamilyHandle handle : handles) {
-            register(handle);
+        long durable = DurableMarker.sequenceIn(new DataDirectory(database.getParent()).durableMarker());
+        try (RecoveryLinks links = new RecoveryLinks(database)) {
+            db = register(RocksDB.open(dbOptions, database.toString(), descriptors, handles));
+            handles.forEach(this::register);
+            if (db.getLatestSequenceNumber() >= Math.max(durable, sequenceAtClose)) {
+                links.markComplete();
+            }
         }
         for (Space space : SPACES) {
             families[space.ordinal()] = handles.get(familyIndex(space));
         }
         allFamilies = List.copyOf(handles);
-        long durable = DurableMarker.sequenceIn(new DataDirectory(database.getParent()).durableMarker());
-        if (db.getLatestSequenceNumber() >= Math.max(durable, sequenceAtClose)) {
-            WalLinks.delete(database);
-        }
         ManifestSeal.write(database, db);
         recordFilterBytes = db.getLongProperty(family(Space.RECORDS), KEYS_PROPERTY) * BLOOM_BITS_PER_KEY / Byte.SIZE;
         readOptions = register(new ReadOptions());

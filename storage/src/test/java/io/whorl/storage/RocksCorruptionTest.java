@@ -22,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.FlushOptions;
 
 /** Checks that corrupt and missing files are detected on open or on read, and never appear as absent values. */
 class RocksCorruptionTest {
@@ -128,15 +129,46 @@ class RocksCorruptionTest {
         assertThat(assertOpenFails(pristine)).hasMessageContaining("synced");
         assertThat(assertOpenFails(pristine)).hasMessageContaining("synced");
 
+        assertThat(countKeysInFiles(pristine)).isEqualTo(ENTRIES - 1);
+    }
+
+    @Test
+    void a_failed_start_keeps_the_tables_that_the_manifest_has_lost_since_the_last_start() throws Exception {
+        Path database = pristine.resolve("rocks");
+        Path manifest;
+        long sealedBytes;
+        OpenDatabase open = OpenDatabase.open(pristine, RocksOptions.defaults(), RocksMemory.defaults());
+        try (FlushOptions flush = new FlushOptions()) {
+            manifest = database.resolve(
+                    Files.readString(database.resolve("CURRENT")).strip());
+            sealedBytes = Files.size(manifest);
+            RocksHandles rocks = open.rocks();
+            rocks.db().put(rocks.family(Space.RECORDS), StorageProcess.key(ENTRIES), value(0));
+            rocks.db().flush(flush, rocks.family(Space.RECORDS));
+            open.durableMarker().write(rocks.db().getLatestSequenceNumber());
+        } finally {
+            open.close();
+        }
+        truncate(manifest, Files.size(manifest) - sealedBytes);
+
+        assertThat(assertOpenFails(pristine)).hasMessageContaining("synced");
+
+        assertThat(countKeysInFiles(pristine)).isEqualTo(ENTRIES + 1);
+        assertThat(DatabaseFile.list(database))
+                .filteredOn(file -> file.toString().endsWith(".sst"))
+                .as("each table once")
+                .hasSize(2);
+    }
+
+    private static int countKeysInFiles(Path directory) throws IOException {
         Set<ByteBuffer> keys = new HashSet<>();
-        for (Path file : DatabaseFile.list(pristine.resolve("rocks"))) {
+        for (Path file : DatabaseFile.list(directory.resolve("rocks"))) {
             DatabaseFile.reduce(file, (space, key, value) -> {
                 keys.add(ByteBuffer.wrap(key));
                 return false;
             });
         }
-
-        assertThat(keys.size()).isEqualTo(ENTRIES - 1);
+        return keys.size();
     }
 
     @Test
