@@ -2,6 +2,7 @@ package io.whorl.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.whorl.api.Bucket;
@@ -16,8 +17,11 @@ import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests calls on many keys that time out, are interrupted or lose their quorum, on virtual time. */
 class BulkFailuresTest {
@@ -67,6 +71,34 @@ class BulkFailuresTest {
                 assertThat(stored.containsKey(key)).as(key).isEqualTo(keyFailure == null);
             }
         }
+    }
+
+    @ParameterizedTest(name = "asynchronous: {0}")
+    @ValueSource(booleans = {false, true})
+    void the_keys_that_wait_for_a_silent_node_do_not_hold_up_the_others(boolean isAsync) {
+        run(BucketOptions.defaults(), () -> {
+            Bucket<String, String> remote = world.home().connect(cluster).bucket("carts", Codec.utf8(), Codec.utf8());
+            remote.putAll(entries("sample", 100));
+            world.sleep(Duration.ofSeconds(3));
+            // Two thirds of the first keys go to these nodes, which is more than half of the call's window.
+            cluster.network()
+                    .slow(
+                            List.of(world.home().host()),
+                            cluster.hosts().subList(1, 3),
+                            Duration.ofMinutes(1).toNanos());
+            Map<String, String> entries = entries("key", MANY_KEYS);
+
+            Throwable thrown = isAsync
+                    ? world.home()
+                            .platform()
+                            .join(remote.async().putAll(entries).handle((result, e) -> e))
+                    : catchThrowable(() -> remote.putAll(entries));
+
+            assertThat(thrown)
+                    .isInstanceOfSatisfying(
+                            PartialFailureException.class,
+                            e -> assertThat(e.failures().size()).isLessThanOrEqualTo(256));
+        });
     }
 
     @Test

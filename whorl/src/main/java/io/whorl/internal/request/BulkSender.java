@@ -7,6 +7,7 @@ import io.whorl.api.RequestKind;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.coordinate.RequestFailures;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.OverloadFailure;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 
@@ -28,7 +30,8 @@ import java.util.function.Supplier;
  *
  * <p>If the node rejects a request as overloaded, the sender waits for the time that the node suggests, halves the
  * limit, and retries. While no request is rejected, the limit grows again. The {@link BulkThrottle} lowers it
- * while the application also makes single requests.
+ * while the application also makes single requests. Requests that have stalled do not count toward the limit, because
+ * those for one sick node would otherwise keep all other keys waiting.
  *
  * <p>Only one thread sends at a time: the calling thread, or a thread of the callback executor. A thread that completes
  * a request only records the outcome, and wakes the sender once half of the requests in flight have completed.
@@ -40,6 +43,9 @@ public final class BulkSender<T> {
 
     /** The approximate heap for a key and its outcome, without a value. */
     private static final int KEY_BYTES = 128;
+
+    /** If the sender has had to wait for this long, the requests in flight have stalled. New requests avoid their node by then. */
+    private static final long STALL_NANOS = PeerMonitor.SILENCE_NANOS;
 
     /** How long to wait beyond the deadline. The node responds by the deadline unless it is stuck itself. */
     private static final long GRACE_NANOS = 1_000_000_000L;
@@ -70,11 +76,18 @@ public final class BulkSender<T> {
     private final BulkThrottle throttle;
     private final boolean throttled;
     private final Queue<RejectedKey> rejected = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isStallWatched = new AtomicBoolean();
     private final AtomicBoolean released = new AtomicBoolean();
 
     // Accessed only by the sending thread.
     private final Queue<Integer> retries = new ArrayDeque<>();
     private int nextIndex;
+
+    /** Counts the requests in flight that were sent since the last stall. */
+    private AtomicInteger recent = new AtomicInteger();
+
+    private long stallsAt;
+
     /** When the timeouts of all sent keys have passed. That is after the deadline if the sender was paused in a send. */
     private long lastTimeout;
 
@@ -116,6 +129,7 @@ public final class BulkSender<T> {
         this.throttled = count > BulkThrottle.MAX_EXEMPT_REQUESTS;
         long now = platform.nanoTime();
         this.backoffEnd = now;
+        this.stallsAt = now + STALL_NANOS;
         this.deadline = now + timeoutNanos;
         this.lastTimeout = deadline;
         this.outcomes = new AtomicReferenceArray<>(count);
@@ -170,6 +184,8 @@ public final class BulkSender<T> {
             }
             if (resumeAt == RESUME_AFTER_BACKOFF) {
                 window.await(resumeAt, backoffEnd);
+            } else if (hasNext() && deadline - stallsAt > 0) {
+                window.await(resumeAt, stallsAt);
             } else {
                 stuck = !window.await(resumeAt, lastTimeout + GRACE_NANOS);
             }
@@ -232,15 +248,23 @@ public final class BulkSender<T> {
     private boolean sendUntilBlocked() {
         for (int resumeAt = send(); resumeAt != ALL_COMPLETED; resumeAt = send()) {
             long backoffNanos = backoffEnd - platform.nanoTime();
+            boolean hasUnsent = hasNext();
             if (window.sleep(resumeAt)) {
                 // From here on, another thread may be the sender.
                 if (resumeAt == RESUME_AFTER_BACKOFF) {
                     requests.schedule(backoffNanos, window::wake, this::endBackoff);
+                } else if (hasUnsent && isStallWatched.compareAndSet(false, true)) {
+                    requests.schedule(STALL_NANOS, this::checkForStall, () -> {});
                 }
                 return false;
             }
         }
         return true;
+    }
+
+    private void checkForStall() {
+        isStallWatched.set(false);
+        window.wake();
     }
 
     /** Ends the backoff early because the node is stopping, so that the call learns of the shutdown. */
@@ -258,8 +282,9 @@ public final class BulkSender<T> {
         if (backoffEnd - platform.nanoTime() > 0) {
             return RESUME_AFTER_BACKOFF;
         }
-        int allowed = throttled ? throttle.window(limit) : limit;
         long now = platform.nanoTime();
+        int stalled = countStalled(now);
+        int allowed = stalled + (throttled ? throttle.window(limit) : limit);
         for (int sent = 0;
                 sent < MAX_IN_FLIGHT && hasNext() && window.inFlight() < allowed && rejected.isEmpty();
                 sent++) {
@@ -267,6 +292,7 @@ public final class BulkSender<T> {
             if (remainingNanos > 0) {
                 sendNext(remainingNanos);
                 now = platform.nanoTime();
+                stallsAt = now + STALL_NANOS;
                 lastTimeout += Math.max(0, now + remainingNanos - lastTimeout);
             } else {
                 failUnsent(new OverloadedException(
@@ -280,9 +306,18 @@ public final class BulkSender<T> {
             return RESUME_NOW;
         }
         if (hasNext()) {
-            return allowed / 2;
+            return (stalled + allowed) / 2;
         }
         return inFlight == 0 ? ALL_COMPLETED : 0;
+    }
+
+    /** The count is bounded, so that a cluster that has stalled as a whole does not receive ever more requests. */
+    private int countStalled(long now) {
+        if (now - stallsAt >= 0) {
+            recent = new AtomicInteger();
+            stallsAt = now + STALL_NANOS;
+        }
+        return Math.max(0, Math.min(MAX_IN_FLIGHT, window.inFlight() - recent.get()));
     }
 
     private void handleRejections() {
@@ -315,6 +350,7 @@ public final class BulkSender<T> {
             outcomes.set(keyCallback.index, e);
             return;
         }
+        recent.incrementAndGet();
         window.begin();
         requests.sendDirect((node, callback) -> sender.send(node, keyCallback.index, nanos, callback), keyCallback);
     }
@@ -356,6 +392,7 @@ public final class BulkSender<T> {
 
     private final class KeyCallback implements Callback<T> {
         private final int index;
+        private final AtomicInteger countedIn = recent;
         private final long startedAt = platform.nanoTime();
 
         KeyCallback(int index) {
@@ -374,7 +411,7 @@ public final class BulkSender<T> {
             if (throttled) {
                 throttle.onSuccess(startedAt);
             }
-            window.end();
+            end();
         }
 
         @Override
@@ -385,6 +422,11 @@ public final class BulkSender<T> {
             } else {
                 outcomes.compareAndSet(index, null, failure);
             }
+            end();
+        }
+
+        private void end() {
+            countedIn.decrementAndGet();
             window.end();
         }
     }
