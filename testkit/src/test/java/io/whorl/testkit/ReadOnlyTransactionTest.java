@@ -18,12 +18,14 @@ import org.junit.jupiter.api.Test;
 class ReadOnlyTransactionTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+    private World world;
     private SimulatedCluster cluster;
     private Registers<String, Long> log;
     private int runs;
 
     private void run(World.Task script) {
-        VirtualTime.run(world -> {
+        VirtualTime.run(started -> {
+            world = started;
             cluster = world.cluster("logs")
                     .options(config -> config.with(NodeOptions.PARTITIONS, 2))
                     .start();
@@ -70,6 +72,20 @@ class ReadOnlyTransactionTest {
             });
 
             assertThat(difference).isZero();
+            assertThat(runs).isEqualTo(2);
+        });
+    }
+
+    @Test
+    void a_slow_run_on_its_snapshot_makes_no_change_fail() {
+        run(() -> {
+            transact(tx -> {
+                long sum = read(tx, "head") + read(tx, "copy-0");
+                log.update("head", head -> head.orElseThrow() + 1);
+                world.home().platform().join(world.spawn("report", () -> world.sleep(Duration.ofSeconds(7))));
+                return sum;
+            });
+
             assertThat(runs).isEqualTo(2);
         });
     }

@@ -52,8 +52,8 @@ class ReservationAccessTest {
             long seen = report.transact(tx -> {
                 long balance = tx.get(readOnly, "alice").orElse(0L);
                 tx.get(readOnly, "bob");
-                if (runs.incrementAndGet() <= 2) {
-                    // The first change causes a conflict, so the second one meets a reservation.
+                if (runs.incrementAndGet() <= 3) {
+                    // After two conflicts, the third change meets a reservation.
                     CompletableFuture<?> change = accounts.async().update("alice", old -> old.orElse(0L) + 1);
                     for (int i = 0; !change.isDone() && i < 90; i++) {
                         tx.get(readOnly, "other-" + runs + "-" + i); // keeps the body from counting as stalled
@@ -61,11 +61,12 @@ class ReservationAccessTest {
                     }
                     isOvertaken.set(change.isDone());
                     change.join();
+                    tx.get(readOnly, "last-" + runs); // no snapshot has this register
                 }
                 return balance;
             });
 
-            assertThat(seen).isEqualTo(2);
+            assertThat(seen).isEqualTo(3);
             assertThat(isOvertaken).isTrue();
 
             long seenDespiteChanges = report.transact(tx -> {
@@ -74,7 +75,7 @@ class ReservationAccessTest {
                 return balance + tx.get(readOnly, "bob").orElse(0L);
             });
 
-            assertThat(seenDespiteChanges).isEqualTo(3);
+            assertThat(seenDespiteChanges).isEqualTo(4);
         }
     }
 }

@@ -364,12 +364,11 @@ final class TransactionRequests implements AutoCloseable {
         });
     }
 
-    /** Sleeps without reservations. The next reads reserve again, with the same priority. */
-    void pauseUnreserved(long nanos) {
+    /** Releases all registers. The next reads reserve again, with the same priority. */
+    void releaseReservations() {
         if (reservations != null) {
             reservations.releaseAll();
         }
-        pause(nanos);
     }
 
     /** Sleeps between two attempts. */

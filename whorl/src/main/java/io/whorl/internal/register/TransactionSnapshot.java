@@ -52,6 +52,10 @@ final class TransactionSnapshot {
         // turns.
         isExtensible = ++readOnlyConflicts % 2 == 0;
         take(List.copyOf(registers.values()));
+        if (readOnlyConflicts == 1) {
+            // Most bodies read the same registers again, and need not hold up their writers.
+            requests.releaseReservations();
+        }
     }
 
     /**
@@ -67,8 +71,8 @@ final class TransactionSnapshot {
                     return;
                 }
             }
-            requests.pauseUnreserved(
-                    Math.max(1, Math.min(platform.nanoTime() - startedAt, requests.remainingNanos() / 4)));
+            requests.releaseReservations();
+            requests.pause(Math.max(1, Math.min(platform.nanoTime() - startedAt, requests.remainingNanos() / 4)));
         }
     }
 
