@@ -5,7 +5,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.read.CandidateReader;
-import io.whorl.core.coordinate.read.QuorumScan;
+import io.whorl.core.coordinate.read.ReplicaScan;
 import io.whorl.core.coordinate.write.ConflictReportCache;
 import io.whorl.core.coordinate.write.DirectAcknowledgements;
 import io.whorl.core.handoff.HintService;
@@ -135,7 +135,7 @@ public final class ReplicaService {
                     delivery,
                     scan,
                     ReplicaHealth.HEALTHY,
-                    replica -> shard.respond(delivery, QuorumScan.execute(replica, scan)));
+                    replica -> shard.respond(delivery, ReplicaScan.execute(replica, scan)));
         }
     }
 
