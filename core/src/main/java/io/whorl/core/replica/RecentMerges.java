@@ -1,11 +1,13 @@
 package io.whorl.core.replica;
 
+import io.whorl.core.store.records.RangeContexts.Range;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * The records that keys had before the replica's most recent merges. A replica looks up here what it held when it first
@@ -27,7 +29,38 @@ final class RecentMerges {
      */
     private final List<RememberedMerge> copies = new ArrayList<>();
 
+    /** A stream tells all keys of a range about the source's writes at once, so one entry stands for them all. */
+    private final List<RememberedRange> ranges = new ArrayList<>();
+
     private record RememberedMerge(byte[] key, Record before, DotSet after) {}
+
+    /**
+     * A merged range of a stream.
+     *
+     * @param range its context has the writes that the stream has delivered
+     * @param seen the seen-set before the merge
+     * @param known includes the earlier history of every key that had no context of its own
+     * @param excluded the values of the other keys, which may have been written after a delivered write
+     */
+    record RememberedRange(Range range, DotSet seen, DotSet known, DotSet excluded) {
+        private boolean hasDelivered(byte[] key, DotSet writes) {
+            return range.contains(key) && range.context().containsAll(writes) && !known.containsAll(writes);
+        }
+
+        private Record before(Record current) {
+            List<Sibling> held = current.siblings().stream()
+                    .filter(value -> seen.contains(value.dot()) && !excluded.contains(value.dot()))
+                    .toList();
+            return new Record(held, DotSet.empty()).withheld().fill(seen);
+        }
+    }
+
+    /** Records the merge of a range, unless it has delivered nothing new. */
+    void remember(RememberedRange merged) {
+        if (!merged.known.containsAll(merged.range.context())) {
+            append(ranges, merged);
+        }
+    }
 
     /** Records that a merge has changed a key's record. Both records are filled. */
     void remember(byte[] key, Record before, Record after) {
@@ -49,10 +82,14 @@ final class RecentMerges {
     }
 
     private static void add(List<RememberedMerge> merges, byte[] key, Record before, Record after) {
+        append(merges, new RememberedMerge(key, before.withheld(), after.history()));
+    }
+
+    private static <T> void append(List<T> merges, T merge) {
         if (merges.size() == MAX_MERGES) {
             merges.remove(0);
         }
-        merges.add(new RememberedMerge(key, before.withheld(), after.history()));
+        merges.add(merge);
     }
 
     private static boolean keepsAny(Record before, Record after) {
@@ -74,6 +111,17 @@ final class RecentMerges {
         return conflict.isEmpty() ? find(copies, key, writes) : conflict;
     }
 
+    /** Like {@link #before}, but also finds those of the key's current values that it had before a stream delivered the writes. */
+    Record valuesBefore(byte[] key, DotSet writes, Supplier<Record> current) {
+        Record before = before(key, writes);
+        for (int i = 0; before.isEmpty() && i < ranges.size(); i++) {
+            if (ranges.get(i).hasDelivered(key, writes)) {
+                return ranges.get(i).before(current.get());
+            }
+        }
+        return before;
+    }
+
     private static Record find(List<RememberedMerge> merges, byte[] key, DotSet writes) {
         for (RememberedMerge merge : merges) {
             if (Arrays.equals(merge.key, key)
@@ -89,5 +137,6 @@ final class RecentMerges {
     void clear() {
         conflicts.clear();
         copies.clear();
+        ranges.clear();
     }
 }

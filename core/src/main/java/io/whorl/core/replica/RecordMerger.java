@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Merges records received from other nodes into the local replica. {@link StreamMerger} merges streams. */
 final class RecordMerger {
@@ -238,7 +239,7 @@ final class RecordMerger {
         if (hasNoConcurrent(merged, incoming.announced())) {
             return Record.empty();
         }
-        Record before = recentMerges.before(incoming.key(), incoming.announced());
+        Record before = recentMerges.valuesBefore(incoming.key(), incoming.announced(), () -> merged);
         if (before.siblings().isEmpty()) {
             return Record.empty();
         }
@@ -290,10 +291,13 @@ final class RecordMerger {
     }
 
     private void addIfOvertaken(IncomingRecord incoming, List<ReplicaMessage.KeyedRecord> concurrent) {
-        if (recentMerges.before(incoming.key(), incoming.announced()).isEmpty()) {
+        Supplier<Record> current = () -> store.records().head(incoming.key());
+        if (recentMerges
+                .valuesBefore(incoming.key(), incoming.announced(), current)
+                .isEmpty()) {
             return;
         }
-        Record earlier = concurrentWhenOvertaken(incoming, store.records().head(incoming.key()));
+        Record earlier = concurrentWhenOvertaken(incoming, current.get());
         if (!earlier.isEmpty()) {
             concurrent.add(new ReplicaMessage.KeyedRecord(incoming.key(), earlier.withheld(), DotSet.empty()));
         }

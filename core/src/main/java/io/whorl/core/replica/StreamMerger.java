@@ -3,6 +3,7 @@ package io.whorl.core.replica;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.ReplicaMessage.KeyedRecord;
+import io.whorl.core.replica.RecentMerges.RememberedRange;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.ReplicaStore;
@@ -15,6 +16,7 @@ import io.whorl.core.store.seen.UnsettledStreams;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
@@ -101,6 +103,10 @@ final class StreamMerger {
         private final List<JoinedRecord> changed = new ArrayList<>();
         private DotSet after = store.seen();
 
+        // See RememberedRange.
+        private DotSet known = store.seen();
+        private final DotSetBuilder excluded = DotSet.builder();
+
         RangeMerge(StreamedRange range, DotSet initialSeen) {
             this.range = range;
             this.initialSeen = initialSeen;
@@ -156,6 +162,14 @@ final class StreamMerger {
             if (!onlyRangeContextIsNew) {
                 changed.add(new JoinedRecord(key, stored, filled, merged, needsContext));
             }
+            if (range.partial() || store.hasOwnContext(key)) {
+                excluded.join(stored.siblingDots());
+                if (onlyRangeContextIsNew) {
+                    recentMerges.remember(key, filled, merged);
+                }
+            } else {
+                known = known.join(store.knownDots(key));
+            }
         }
 
         private void logIfNew(Dot dot, byte[] key) {
@@ -166,8 +180,11 @@ final class StreamMerger {
         }
 
         void commit() {
-            store.records()
-                    .addRangeContext(RangeContexts.Range.between(range.after(), range.upTo(), sourceBases), batch);
+            RangeContexts.Range merged = RangeContexts.Range.between(range.after(), range.upTo(), sourceBases);
+            if (!range.localKeys().isEmpty()) {
+                recentMerges.remember(new RememberedRange(merged, store.seen(), known, excluded.build()));
+            }
+            store.records().addRangeContext(merged, batch);
             DotSet withRange = after.bases().join(sourceBases);
             List<ByteKey> keys = new ArrayList<>(changed.size());
             for (JoinedRecord joined : changed) {

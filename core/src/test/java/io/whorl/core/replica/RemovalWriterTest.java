@@ -7,6 +7,7 @@ import io.whorl.api.Conflicts;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
@@ -56,6 +57,45 @@ class RemovalWriterTest {
         assertThat(concurrent).isNotNull();
         assertThat(concurrent.record().siblingDots()).isEqualTo(DotSet.of(old));
         assertThat(concurrent.filled().history().contains(later)).isFalse();
+    }
+
+    @Test
+    void a_delete_overtaken_by_a_stream_is_given_the_earlier_siblings_but_not_later_writes() {
+        Replica local = open(1, Conflicts.SIBLINGS);
+        Dot old = put(local, "old").dot();
+        for (int i = 0; i < 100; i++) {
+            local.write(bytes("other-" + i), Mutation.put(bytes("v"), DotSet.empty(), 0), 1);
+        }
+        Replica remote = open(2, Conflicts.SIBLINGS);
+        LocalWriteResult delete = remote.write(KEY, Mutation.delete(), 2);
+        stream(remote, local);
+        Dot later = local.write(KEY, Mutation.put(bytes("later"), delete.history(), 0), 3)
+                .dot();
+
+        RecordExcerpt concurrent = local.receive(incoming(delete)).concurrent();
+
+        assertThat(concurrent).isNotNull();
+        assertThat(concurrent.record().siblingDots()).isEqualTo(DotSet.of(old));
+        assertThat(concurrent.filled().history().contains(later)).isFalse();
+        assertThat(local.receiveBatch(List.of(incoming(delete))).concurrent()).hasSize(1);
+    }
+
+    @Test
+    void a_delete_overtaken_by_a_stream_is_not_given_a_value_that_had_seen_it_before() {
+        Replica local = open(1, Conflicts.SIBLINGS);
+        Replica remote = open(2, Conflicts.SIBLINGS);
+        LocalWriteResult delete = remote.write(KEY, Mutation.delete(), 2);
+        local.write(KEY, Mutation.put(bytes("later"), delete.history(), 0), 3);
+        local.write(bytes("other"), Mutation.put(bytes("v"), DotSet.empty(), 0), 4);
+        stream(remote, local);
+
+        assertThat(local.receive(incoming(delete)).concurrent()).isNull();
+    }
+
+    private static void stream(Replica source, Replica target) {
+        NodeId peer = new NodeId(2);
+        target.repair().receiveStreamed(peer, source.seen(), StreamPages.whole(source, target));
+        target.repair().finishStream(peer, source.seen());
     }
 
     @Test

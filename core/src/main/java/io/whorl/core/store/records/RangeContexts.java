@@ -57,6 +57,11 @@ public final class RangeContexts {
                     context);
         }
 
+        /** Returns true if the key lies in this range. */
+        public boolean contains(byte[] key) {
+            return Arrays.compareUnsigned(from, key) <= 0 && endsAfter(key);
+        }
+
         boolean endsAfter(byte[] key) {
             return to == null || Arrays.compareUnsigned(key, to) < 0;
         }
