@@ -60,6 +60,28 @@ class TransactionOverloadTest {
         });
     }
 
+    @Test
+    void a_lasting_overload_is_rejected_without_waiting() {
+        VirtualTime.run(world -> {
+            SimulatedCluster cluster = world.startCluster();
+            transfer(cluster.node(0));
+            cluster.settle();
+            cluster.network().limit(cluster.hosts(), cluster.hosts(), 300_000);
+            List<CompletableFuture<Void>> calls = new ArrayList<>();
+            int endedAtOnce = 0;
+
+            for (int i = 0; i < 1_000; i++) {
+                calls.add(world.spawn(cluster.platform(0), "caller", () -> transfer(cluster.node(0))));
+                world.sleep(Duration.ofMillis(8));
+                endedAtOnce += calls.get(i).isDone() ? 1 : 0;
+            }
+            calls.forEach(world.home().platform()::join);
+
+            assertThat(failures).isNotEmpty().hasOnlyElementsOfType(OverloadedException.class);
+            assertThat(endedAtOnce).isGreaterThan(failures.size() / 2);
+        });
+    }
+
     @ParameterizedTest(name = "on a client: {0}")
     @ValueSource(booleans = {false, true})
     void round_trips_of_300_ms_are_not_taken_for_an_overload(boolean onClient) {

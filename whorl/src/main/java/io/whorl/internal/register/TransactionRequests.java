@@ -178,7 +178,7 @@ final class TransactionRequests implements AutoCloseable {
             requireMayContinue();
             throw readFailed(new OverloadedException(
                     Duration.ofNanos(Math.max(MIN_RETRY_NANOS, maxWaitNanos / 8)),
-                    "transact: nothing was done, because too many earlier transactions of this process were in flight for"
+                    "transact: nothing was done, because too many earlier transactions of this process are in flight for it to begin within"
                             + " half of the timeout. Retry later, or run fewer transactions at once"));
         }
     }

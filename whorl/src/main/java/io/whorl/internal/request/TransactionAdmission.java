@@ -37,10 +37,22 @@ public final class TransactionAdmission {
     /** Fewer slow reads in a row may only have met a rival or a sick node. */
     private static final int MIN_SLOW_READS = 4;
 
+    /** The pace of the queue is measured over this many admissions, so a small burst is never rejected in advance. */
+    private static final int DEQUEUES_PER_SAMPLE = 128;
+
     private final Platform platform;
     private final Set<Thread> waiting = new LinkedHashSet<>();
     private int limit = INITIAL_LIMIT;
     private int active;
+
+    /** The waiting thread that checks for a stall, or null. If thousands did, they would take the CPU from those in flight. */
+    private Thread watcher;
+
+    /** The recent time between two admissions from the queue; 0 until it is measured. */
+    private long dequeueNanos;
+
+    private long dequeued;
+    private long sampledAt;
 
     /** The mean duration of recent commits under little load. Admitting fewer transactions cannot shorten it. */
     private long unloadedNanos;
@@ -64,7 +76,7 @@ public final class TransactionAdmission {
     /**
      * Waits until a new transaction may send its first request, and then counts that like {@link #enter}.
      *
-     * @return false if the time has run out, or the thread is interrupted
+     * @return false if the time has run out or would do so at the pace of the queue, or if the thread is interrupted
      */
     public boolean admit(long maxWaitNanos) {
         Thread caller = Thread.currentThread();
@@ -74,6 +86,14 @@ public final class TransactionAdmission {
                 progressAt = platform.nanoTime();
                 return true;
             }
+            if (waiting.isEmpty()) {
+                dequeued = 0;
+                dequeueNanos = 0;
+                sampledAt = platform.nanoTime();
+            } else if (waiting.size() * dequeueNanos > maxWaitNanos) {
+                // Waiting in vain would hold a thread, and thousands of those slow down the whole process.
+                return false;
+            }
             waiting.add(caller);
         }
         long deadline = platform.nanoTime() + maxWaitNanos;
@@ -81,16 +101,27 @@ public final class TransactionAdmission {
             long remaining = deadline - platform.nanoTime();
             synchronized (this) {
                 admitIfStalled();
-                if (!waiting.contains(caller)) {
-                    return true;
+                if (!waiting.contains(caller) || remaining <= 0 || caller.isInterrupted()) {
+                    return stopWaiting(caller);
                 }
-                if (remaining <= 0 || caller.isInterrupted()) {
-                    waiting.remove(caller);
-                    return false;
-                }
+                watcher = watcher == null ? caller : watcher;
+                remaining = watcher == caller ? Math.min(remaining, MIN_STALL_NANOS) : remaining;
             }
-            platform.parkNanos(this, Math.min(remaining, MIN_STALL_NANOS));
+            platform.parkNanos(this, remaining);
         }
+    }
+
+    /** Returns true if the caller was admitted. */
+    private boolean stopWaiting(Thread caller) {
+        boolean isAdmitted = !waiting.remove(caller);
+        if (watcher == caller) {
+            // The newest caller will wait longest.
+            watcher = waiting.stream().reduce((older, newer) -> newer).orElse(null);
+            if (watcher != null) {
+                platform.unpark(watcher);
+            }
+        }
+        return isAdmitted;
     }
 
     /** Counts a further request of an admitted transaction, until {@link #leave}. */
@@ -192,6 +223,11 @@ public final class TransactionAdmission {
             waiting.remove(next);
             active++;
             platform.unpark(next);
+            if (++dequeued % DEQUEUES_PER_SAMPLE == 0) {
+                long now = platform.nanoTime();
+                dequeueNanos = (now - sampledAt) / DEQUEUES_PER_SAMPLE;
+                sampledAt = now;
+            }
         }
     }
 }
