@@ -167,8 +167,11 @@ final class PurgeCompactor implements AutoCloseable {
 
     /** Returns the size of the table files that are being written or deleted. */
     long temporaryBytes() {
-        File[] tables =
-                new DataDirectory(directory).database().toFile().listFiles((parent, name) -> name.endsWith(".sst"));
+        File[] tables = new DataDirectory(directory)
+                .database()
+                .toFile()
+                .listFiles((parent, name) ->
+                        TableCompatibility.TABLE_FILE.matcher(name).matches());
         long bytes = tables == null
                 ? 0
                 : Arrays.stream(tables).mapToLong(File::length).sum();

@@ -32,7 +32,7 @@ final class TableCompatibility {
     private static final double OFF = -1;
     private static final Pattern OPTION_IS_ON = Pattern.compile("uniform_cv_threshold=\\d");
     private static final Pattern OPTIONS_FILE = Pattern.compile("OPTIONS-\\d+");
-    private static final Pattern TABLE_FILE = Pattern.compile("\\d+\\.sst");
+    static final Pattern TABLE_FILE = Pattern.compile("\\d+\\.sst");
 
     private TableCompatibility() {}
 

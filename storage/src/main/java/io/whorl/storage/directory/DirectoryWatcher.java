@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -44,6 +45,7 @@ public final class DirectoryWatcher implements AutoCloseable {
 
     private static final String OLDEST_WAL_PROPERTY = "rocksdb.min-log-number-to-keep";
     private static final String WAL_SUFFIX = ".log";
+    private static final Pattern WAL_FILE = Pattern.compile("\\d+\\.log");
 
     private final DataDirectory data;
     private final DirectoryLock lock;
@@ -231,7 +233,7 @@ public final class DirectoryWatcher implements AutoCloseable {
 
     private static Set<String> walFilesOf(Set<String> files) {
         Set<String> names = new HashSet<>(files);
-        names.removeIf(name -> !name.endsWith(WAL_SUFFIX));
+        names.removeIf(name -> !WAL_FILE.matcher(name).matches());
         return names;
     }
 
