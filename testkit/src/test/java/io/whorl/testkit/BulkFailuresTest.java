@@ -80,6 +80,8 @@ class BulkFailuresTest {
             Bucket<String, String> remote = world.home().connect(cluster).bucket("carts", Codec.utf8(), Codec.utf8());
             remote.putAll(entries("sample", 100));
             world.sleep(Duration.ofSeconds(3));
+            // This call's timer is still pending when the next call begins.
+            world.home().platform().join(remote.async().putAll(entries("earlier", 300)));
             // Two thirds of the first keys go to these nodes, which is more than half of the call's window.
             cluster.network()
                     .slow(

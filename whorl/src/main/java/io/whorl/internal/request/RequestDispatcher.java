@@ -286,9 +286,11 @@ public final class RequestDispatcher {
      * @return a timer that cancels both, and drops the references to them
      */
     public Lane.Timer schedule(long nanos, Runnable task, Runnable abandoned) {
-        abandonments.add(abandoned);
+        // Several timers may be given the same object, such as a lambda that captures nothing.
+        Runnable entry = abandoned::run;
+        abandonments.add(entry);
         Lane.Timer timer = lanes.cluster().schedule(nanos, () -> {
-            if (abandonments.remove(abandoned)) {
+            if (abandonments.remove(entry)) {
                 callbacks.run(task);
             }
         });
@@ -296,7 +298,7 @@ public final class RequestDispatcher {
             abandonScheduled();
         }
         return () -> {
-            abandonments.remove(abandoned);
+            abandonments.remove(entry);
             timer.cancel();
         };
     }
