@@ -29,6 +29,9 @@ final class RecentMerges {
      */
     private final List<RememberedMerge> copies = new ArrayList<>();
 
+    /** The keys of streams that a {@link RememberedRange} cannot stand for. They can be many, so they are kept separately too. */
+    private final List<RememberedMerge> streamed = new ArrayList<>();
+
     /** A stream tells all keys of a range about the source's writes at once, so one entry stands for them all. */
     private final List<RememberedRange> ranges = new ArrayList<>();
 
@@ -74,6 +77,13 @@ final class RecentMerges {
         }
     }
 
+    /** Records that a stream has changed only the context of a key. */
+    void rememberStreamed(byte[] key, Record before, Record after) {
+        if (before != after && keepsAny(before, after)) {
+            add(streamed, key, before, after);
+        }
+    }
+
     /** Records a write that this replica has coordinated, if its context is the first to name other writes. */
     void rememberWrite(byte[] key, Record before, DotSet context, Record after) {
         if (keepsAny(before, after) && !before.history().containsAll(context)) {
@@ -113,7 +123,8 @@ final class RecentMerges {
 
     /** Like {@link #before}, but also finds those of the key's current values that it had before a stream delivered the writes. */
     Record valuesBefore(byte[] key, DotSet writes, Supplier<Record> current) {
-        Record before = before(key, writes);
+        Record merged = before(key, writes);
+        Record before = merged.isEmpty() ? find(streamed, key, writes) : merged;
         for (int i = 0; before.isEmpty() && i < ranges.size(); i++) {
             if (ranges.get(i).hasDelivered(key, writes)) {
                 return ranges.get(i).before(current.get());
@@ -137,6 +148,7 @@ final class RecentMerges {
     void clear() {
         conflicts.clear();
         copies.clear();
+        streamed.clear();
         ranges.clear();
     }
 }

@@ -165,7 +165,7 @@ final class StreamMerger {
             if (range.partial() || store.hasOwnContext(key)) {
                 excluded.join(stored.siblingDots());
                 if (onlyRangeContextIsNew) {
-                    recentMerges.remember(key, filled, merged);
+                    recentMerges.rememberStreamed(key, filled, merged);
                 }
             } else {
                 known = known.join(store.knownDots(key));

@@ -20,6 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a replica reports the concurrent siblings of a write, and how a removal replaces them. */
 class RemovalWriterTest {
@@ -59,10 +60,13 @@ class RemovalWriterTest {
         assertThat(concurrent.filled().history().contains(later)).isFalse();
     }
 
-    @Test
-    void a_delete_overtaken_by_a_stream_is_given_the_earlier_siblings_but_not_later_writes() {
+    @ParameterizedTest(name = "the key has its own context: {0}")
+    @ValueSource(booleans = {false, true})
+    void a_delete_overtaken_by_a_stream_is_given_the_earlier_siblings_but_not_later_writes(boolean hasOwnContext) {
         Replica local = open(1, Conflicts.SIBLINGS);
-        Dot old = put(local, "old").dot();
+        DotSet context =
+                hasOwnContext ? put(open(3, Conflicts.SIBLINGS), "oldest").history() : DotSet.empty();
+        Dot old = local.write(KEY, Mutation.put(bytes("old"), context, 0), 1).dot();
         for (int i = 0; i < 100; i++) {
             local.write(bytes("other-" + i), Mutation.put(bytes("v"), DotSet.empty(), 0), 1);
         }
