@@ -53,6 +53,7 @@ public final class TransferWindow {
     private double bestBytesPerNano;
     private long baseNanos = MAX_BASE_NANOS;
 
+    private boolean isAwaitingTurn;
     private boolean fast;
     private long fastAt;
 
@@ -98,7 +99,7 @@ public final class TransferWindow {
 
     /** Restarts the window if it has been unused for a while, and returns true in that case. */
     public boolean restartIfIdle(long now) {
-        boolean isIdle = inFlight == 0 && now - respondedAt > IDLE_AFTER_NANOS;
+        boolean isIdle = inFlight == 0 && !isAwaitingTurn && now - respondedAt > IDLE_AFTER_NANOS;
         if (isIdle) {
             restart();
         }
@@ -126,11 +127,22 @@ public final class TransferWindow {
      */
     public long nanosUntilTurn(long recordBytes, long now) {
         boolean needsTurn = recordBytes >= LARGE_RECORD_BYTES && 2 * recordBytes > size;
-        return !needsTurn || turn.tryTake(this, now) ? 0 : LargeRecordTurn.POLL_NANOS;
+        isAwaitingTurn = needsTurn && !turn.tryTake(this, now);
+        return isAwaitingTurn ? LargeRecordTurn.POLL_NANOS : 0;
+    }
+
+    /** Gives back a turn in which nothing was sent. This window may take it again at once. */
+    public void releaseUnusedTurn(long now) {
+        releaseTurn(now - LargeRecordTurn.POLL_NANOS);
+    }
+
+    /** Ends the turn of a window whose requests will never complete. */
+    public void abandon(long now) {
+        turn.release(this, now);
     }
 
     /** Ends the turn unless a request is in flight. The next turn may begin at the given time. */
-    public void releaseTurn(long freeAt) {
+    private void releaseTurn(long freeAt) {
         if (inFlight == 0) {
             turn.release(this, freeAt);
         }

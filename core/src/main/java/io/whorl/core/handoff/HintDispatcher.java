@@ -331,7 +331,7 @@ public final class HintDispatcher {
                 stepAfter(jittered(options.interval()));
             } else if (tryTakeTurn(waitingBytes)) {
                 sendNext();
-                window.releaseTurn(shard.now());
+                window.releaseUnusedTurn(shard.now());
             }
         }
 

@@ -57,6 +57,7 @@ final class RegisterRepairQueue {
     void close() {
         queue.forEach(repair -> writer.backlog().onMissed(repair.key));
         queue.clear();
+        window.abandon(context.now());
     }
 
     private void startRepairs() {

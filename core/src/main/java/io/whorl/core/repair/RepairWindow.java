@@ -62,7 +62,7 @@ final class RepairWindow {
     }
 
     void onNotSent(long now) {
-        window.releaseTurn(now);
+        window.releaseUnusedTurn(now);
     }
 
     void onSent(RepairExchange exchange, long now) {

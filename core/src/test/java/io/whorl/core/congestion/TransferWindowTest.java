@@ -73,6 +73,25 @@ class TransferWindowTest {
     }
 
     @Test
+    void an_unused_or_abandoned_turn_is_free_at_once() {
+        assertThat(window.nanosUntilTurn(LARGE, now)).isZero();
+        window.releaseUnusedTurn(now);
+        assertThat(window.nanosUntilTurn(LARGE, now)).isZero();
+
+        window.reserve(LARGE, now);
+        window.abandon(now);
+        assertThat(other.nanosUntilTurn(LARGE, now)).isZero();
+    }
+
+    @Test
+    void is_not_idle_while_it_waits_for_its_turn() {
+        assertThat(other.nanosUntilTurn(LARGE, now)).isZero();
+        assertThat(window.nanosUntilTurn(LARGE, now)).isPositive();
+
+        assertThat(window.restartIfIdle(now + 60_000 * MILLI)).isFalse();
+    }
+
+    @Test
     void needs_no_turn_on_a_fast_link() {
         transfer(LARGE, 5);
         assertThat(other.nanosUntilTurn(LARGE, now)).isZero();
