@@ -14,7 +14,7 @@ package io.whorl.core.congestion;
  * a node also {@linkplain LargeRecordTurn take turns}.
  */
 public final class TransferWindow {
-    /** Smaller records never wait for a {@linkplain #nanosUntilTurn turn}. */
+    /** The usual size from which a record may wait for a {@linkplain #nanosUntilTurn turn}. */
     public static final int LARGE_RECORD_BYTES = 64 << 10;
 
     private static final long SECOND = 1_000_000_000L;
@@ -45,6 +45,7 @@ public final class TransferWindow {
 
     private final int minBytes;
     private final LargeRecordTurn turn;
+    private final int largeRecordBytes;
     private int size;
     private long inFlight;
     private long delivered;
@@ -76,6 +77,12 @@ public final class TransferWindow {
 
     /** @param minBytes the smallest size of the window, and half of its initial size */
     public TransferWindow(int minBytes, LargeRecordTurn turn) {
+        this(minBytes, turn, LARGE_RECORD_BYTES);
+    }
+
+    /** @param largeRecordBytes smaller records never wait for a turn */
+    public TransferWindow(int minBytes, LargeRecordTurn turn, int largeRecordBytes) {
+        this.largeRecordBytes = largeRecordBytes;
         this.turn = turn;
         this.minBytes = minBytes;
         restart();
@@ -126,7 +133,7 @@ public final class TransferWindow {
      * record needs the node's turn unless the window holds two of them. The turn ends with the last request in flight.
      */
     public long nanosUntilTurn(long recordBytes, long now) {
-        boolean needsTurn = recordBytes >= LARGE_RECORD_BYTES && 2 * recordBytes > size;
+        boolean needsTurn = recordBytes >= largeRecordBytes && 2 * recordBytes > size;
         isAwaitingTurn = needsTurn && !turn.tryTake(this, now);
         return isAwaitingTurn ? LargeRecordTurn.POLL_NANOS : 0;
     }

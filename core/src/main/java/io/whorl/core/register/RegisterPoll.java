@@ -219,6 +219,11 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         return all;
     }
 
+    /** Returns false if a digest has been enough for every replica so far. */
+    boolean hasSentValue() {
+        return digestRequest == null || !needingValue.isEmpty();
+    }
+
     /** Returns how many retry intervals have passed. */
     int retries() {
         return retries;

@@ -16,10 +16,17 @@ final class RegisterRepair implements WriterTask {
     private final RegisterContext context;
     private final TermWriter writer;
     private final ByteKey key;
-    private final Consumer<RegisterRecord> onDone;
+    private final RepairListener onDone;
 
-    /** @param onDone receives the stored record, or null if the register has none */
-    RegisterRepair(RegisterContext context, TermWriter writer, ByteKey key, Consumer<RegisterRecord> onDone) {
+    interface RepairListener {
+        /**
+         * @param stored null if the register has no record
+         * @param hasSentValue false if the replicas had the value already
+         */
+        void onRepaired(RegisterRecord stored, boolean hasSentValue);
+    }
+
+    RegisterRepair(RegisterContext context, TermWriter writer, ByteKey key, RepairListener onDone) {
         this.context = context;
         this.writer = writer;
         this.key = key;
@@ -88,7 +95,7 @@ final class RegisterRepair implements WriterTask {
             boolean enough =
                     released[0] && poll.incomingResponded() && (poll.allResponded() || poll.retries() >= MAX_RETRIES);
             if (enough) {
-                onDone.accept(rewritten);
+                onDone.onRepaired(rewritten, poll.hasSentValue());
             }
             return enough;
         });

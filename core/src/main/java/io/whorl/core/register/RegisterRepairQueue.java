@@ -37,7 +37,8 @@ final class RegisterRepairQueue {
     RegisterRepairQueue(RegisterContext context, TermWriter writer) {
         this.context = context;
         this.writer = writer;
-        this.window = new TransferWindow(MIN_WINDOW_BYTES, context.largeRecordTurn());
+        // Each partition has a window, so even one value of this size from each would fill a narrow link.
+        this.window = new TransferWindow(MIN_WINDOW_BYTES, context.largeRecordTurn(), MIN_WINDOW_BYTES);
     }
 
     /** @param onDone not called if the term ends first */
@@ -91,9 +92,10 @@ final class RegisterRepairQueue {
         int keyBytes = OVERHEAD_BYTES + repair.key.bytes().length;
         TransferWindow.WindowShare share = window.reserve(keyBytes + nextValueBytes, context.now());
         nextValueBytes = UNREAD;
-        writer.submit(new RegisterRepair(context, writer, repair.key, stored -> {
+        writer.submit(new RegisterRepair(context, writer, repair.key, (stored, hasSentValue) -> {
             lastValueBytes = valueBytes(stored);
-            window.complete(share, keyBytes + lastValueBytes, context.now());
+            // A digest crosses any link quickly, and must not open the window for a burst of values.
+            window.complete(share, keyBytes + (hasSentValue ? lastValueBytes : 0), context.now());
             repair.onDone.run();
             startRepairs();
         }));

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +38,12 @@ class NarrowLinkScenarioTest {
     @EnumSource
     void values_of_a_megabyte_leave_room_for_reads_on_twenty_megabits(NarrowLinkScenario.BackgroundWork work) {
         VirtualTime.run(world -> new NarrowLinkScenario().run(world, work, 2_500_000, 1_000_000));
+    }
+
+    @Test
+    void the_partitions_of_registers_do_not_all_send_their_first_values_at_once() {
+        VirtualTime.run(world ->
+                new NarrowLinkScenario().run(world, NarrowLinkScenario.BackgroundWork.REGISTERS, 125_000, 50_000));
     }
 
     @ParameterizedTest
