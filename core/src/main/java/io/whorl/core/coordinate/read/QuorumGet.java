@@ -129,7 +129,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
     private int hedges;
     private int failovers;
     private long startedAt;
-
+    private long hedgeDueAt;
     private Lane.Timer timer;
     private String lastRejection = "";
     private String bucketMismatch;
@@ -612,6 +612,7 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
             return;
         }
         long delay = Math.min(maxHedgeDelayNanos(), Math.max(minDelayNanos, usualQuorumLatency()));
+        hedgeDueAt = shard.now() + delay;
         timer = shard.schedule(delay, this::onHedgeTimer);
     }
 
@@ -630,10 +631,31 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
         return shard.peers().monitor().hedgeDelayNanos(node);
     }
 
+    /**
+     * After a stall of the lane, the timer can overtake responses that are already queued. Late in the read, fallback nodes would
+     * then count in place of replica nodes that have responded, so those responses go first.
+     */
     private void onHedgeTimer() {
+        if (shard.now() - hedgeDueAt <= PeerMonitor.TICK_NANOS || !isPastHalfTime()) {
+            onResponsesLate();
+            return;
+        }
+        Lane.Timer fired = timer;
+        shard.execute(() -> {
+            if (timer == fired && phase != GetPhase.FINISHED) {
+                onResponsesLate();
+            }
+        });
+    }
+
+    private boolean isPastHalfTime() {
+        return params.deadlineNanos() - shard.now() <= timeoutNanos() / 2;
+    }
+
+    private void onResponsesLate() {
         boolean isFailover = shard.now() - startedAt >= (failovers + 1L) * maxHedgeDelayNanos();
         failovers += isFailover ? 1 : 0;
-        boolean pastHalfTime = params.deadlineNanos() - shard.now() <= timeoutNanos() / 2;
+        boolean pastHalfTime = isPastHalfTime();
         List<NodeId> outstanding = tally.outstanding();
         for (NodeId node : outstanding) {
             if (pastHalfTime && isFailover) {

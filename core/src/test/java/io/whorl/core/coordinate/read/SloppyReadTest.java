@@ -233,6 +233,25 @@ class SloppyReadTest {
     }
 
     @Test
+    void a_stalled_lane_counts_its_queued_responses_before_it_gives_up_on_their_senders() {
+        replicaNodes.get(0).put(bucket, "k", "v");
+        WorldNode caller = fallbacks.get(2);
+        warmUp(caller);
+        world.run(10_000);
+        caller.lateNanos = TIMEOUT * 6 / 10;
+        RecordingCallback<ReadResult> read = read(caller, 1, Quorums.SLOPPY);
+        world.holds = message -> message.is(ReplicaMessage.ReadResponse.class);
+        world.until(() -> !world.held.isEmpty());
+        caller.taskNanos = TIMEOUT * 7 / 10;
+        world.release();
+
+        world.until(read::isDone);
+
+        assertThat(read.failure).isNull();
+        assertThat(hedges(caller)).isZero();
+    }
+
+    @Test
     void a_busy_lane_does_not_hedge() {
         WorldNode caller = fallbacks.get(2);
         caller.kill();
