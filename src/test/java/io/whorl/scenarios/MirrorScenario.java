@@ -341,6 +341,8 @@ public final class MirrorScenario implements Scenario {
 
     private void restartSourceFrom(List<SimulatedDiskImage> disks) {
         List<SimulatedHost> hosts = source.hosts();
+        // The nodes will decide their epochs again. No real connection outlives both ends to deliver the old ones.
+        source.network().dropInFlight(hosts);
         hosts.stream().filter(SimulatedHost::isRunning).forEach(host -> host.crash(true, random));
         for (int i = 0; i < hosts.size(); i++) {
             hosts.get(i).disk().rollBack(disks.get(i));

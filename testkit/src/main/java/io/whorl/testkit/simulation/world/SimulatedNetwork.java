@@ -377,6 +377,11 @@ public final class SimulatedNetwork {
         }
     }
 
+    /** Discards the messages and their duplicates that are on their way between these hosts. */
+    public void dropInFlight(List<SimulatedHost> among) {
+        among.forEach(from -> among.forEach(to -> links[from.index()][to.index()].dropInFlight()));
+    }
+
     private void cut(SimulatedHost a, SimulatedHost b) {
         NetworkLink link = links[a.index()][b.index()];
         link.cut();
