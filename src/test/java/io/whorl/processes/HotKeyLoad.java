@@ -1,6 +1,7 @@
 package io.whorl.processes;
 
 import static io.whorl.support.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.whorl.support.LoadPacer;
@@ -38,6 +39,8 @@ final class HotKeyLoad implements AutoCloseable {
     private final Map<String, Set<Long>> resultsOfAdds = new ConcurrentHashMap<>();
     private final Queue<String> deletedValues = new ConcurrentLinkedQueue<>();
     private final Queue<String> deletedCounters = new ConcurrentLinkedQueue<>();
+    private final AtomicLong acknowledgedAdds = new AtomicLong();
+    private final AtomicLong slowestNanos = new AtomicLong();
     private final AtomicLong keyNumbers = new AtomicLong();
     private volatile List<ChildProcess> targets;
     private volatile boolean stopped;
@@ -49,7 +52,10 @@ final class HotKeyLoad implements AutoCloseable {
         for (int i = 0; i < HOT_KEYS * CALLERS_PER_HOT_KEY; i++) {
             String key = prefix + "hot" + i % HOT_KEYS;
             startCaller(() -> count("increment", key, resultsOfUpdates));
-            startCaller(() -> count("add", key, resultsOfAdds));
+            startCaller(() -> {
+                count("add", key, resultsOfAdds);
+                acknowledgedAdds.incrementAndGet();
+            });
         }
         for (int i = 0; i < DELETING_CALLERS; i++) {
             startCaller(() -> deletedValues.add(deleteDuringWrites("create", "incrementIfPresent", "delete")));
@@ -116,9 +122,12 @@ final class HotKeyLoad implements AutoCloseable {
 
     private CompletableFuture<String> send(String verb, String key) {
         List<ChildProcess> current = targets;
+        long sentAt = System.nanoTime();
         return current.get(ThreadLocalRandom.current().nextInt(current.size()))
                 .request(verb, key)
                 .orTimeout(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)
+                .whenComplete(
+                        (response, failure) -> slowestNanos.accumulateAndGet(System.nanoTime() - sentAt, Math::max))
                 .thenApply(response -> response.filter(text -> text.startsWith("ok "))
                         .orElseThrow(() -> new IllegalStateException(
                                 verb + " " + key + " " + response.orElse("failed, because the process has exited")))
@@ -144,6 +153,20 @@ final class HotKeyLoad implements AutoCloseable {
     /** Returns the violations that the callers have seen so far. */
     List<String> violations() {
         return List.copyOf(violations);
+    }
+
+    Duration slowestRequest() {
+        return Duration.ofNanos(slowestNanos.get());
+    }
+
+    /** Checks a stopped load for what holds even if a counter has had two coordinators. */
+    void assertEachAddCountsOnce() {
+        long total = resultsOfAdds.keySet().stream()
+                .mapToLong(key -> Long.parseLong(send("total", key).join()))
+                .sum();
+        assertThat(total)
+                .as("the sum of the counters, with the violations %s", violations)
+                .isEqualTo(acknowledgedAdds.get());
     }
 
     /** Stops the callers, and waits for their requests. */

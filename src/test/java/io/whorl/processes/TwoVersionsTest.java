@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.history.HistoryCheck;
 import io.whorl.history.HistoryEntry;
 import io.whorl.history.HistoryEntry.Outcome;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -21,6 +23,10 @@ class TwoVersionsTest {
     private static final int NODES = 3;
     private static final int CLIENTS = 6;
     private static final int PROGRESS_OPERATIONS = 150;
+    private static final int MAX_HOT_KEY_LOADS = 4;
+
+    /** The released version passes over a node that has not answered a check in this time, and does not log that. */
+    private static final Duration RELEASED_CHECK_TIMEOUT = Duration.ofSeconds(1);
 
     @TempDir
     Path directory;
@@ -110,14 +116,14 @@ class TwoVersionsTest {
                     ChildProcess.start(List.of(), released, HotKeyProcess.class.getName(), cluster.contactPoints()));
             clients.add(ChildProcess.start(List.of(), HotKeyProcess.class, cluster.contactPoints()));
             clients.forEach(client -> client.expect("ready"));
-            List<HotKeyLoad> loads = new ArrayList<>(List.of(runHotKeys("start-", cluster, clients)));
+            List<HotKeyLoad> loads = new ArrayList<>(List.of(runUndisturbed("start-", cluster, clients)));
             int[] nodes = {1, 2, 0};
             List<String> classPaths = List.of(current, current, released);
             for (int step = 0; step < nodes.length; step++) {
                 cluster.close(nodes[step]);
                 cluster.setClassPath(nodes[step], classPaths.get(step));
                 cluster.startUntilServing(nodes[step]);
-                loads.add(runHotKeys("step" + step + "-", cluster, clients));
+                loads.add(runUndisturbed("step" + step + "-", cluster, clients));
             }
             for (HotKeyLoad load : loads) {
                 HotKeyLoad.assertNone(load.check(cluster.allServing()), "after the rollback", cluster);
@@ -126,6 +132,26 @@ class TwoVersionsTest {
             for (ChildProcess client : clients) {
                 client.kill();
             }
+        }
+    }
+
+    /**
+     * The released version does not hand the coordination over, so a key has one order only while no node is suspected or slow. If a
+     * busy machine has broken that premise and the order, the load is repeated on new keys.
+     */
+    private static HotKeyLoad runUndisturbed(String prefix, ProcessCluster cluster, List<ChildProcess> clients)
+            throws InterruptedException, IOException {
+        for (int attempt = 1; ; attempt++) {
+            HotKeyLoad load = runHotKeys(prefix + attempt + "-", cluster, clients);
+            boolean wasDisturbed = load.slowestRequest().compareTo(RELEASED_CHECK_TIMEOUT) >= 0
+                    || cluster.logLines().stream().anyMatch(line -> line.matches(".*[Rr]equests prefer other nodes.*"));
+            if (!wasDisturbed
+                    || attempt == MAX_HOT_KEY_LOADS
+                    || load.check(cluster.allServing()).isEmpty()) {
+                return load;
+            }
+            load.assertEachAddCountsOnce();
+            System.out.println("repeating a load that met a slow node: " + load.violations());
         }
     }
 

@@ -4,6 +4,7 @@ import io.whorl.api.Outcome;
 import io.whorl.core.coordinate.HeldForwards;
 import io.whorl.core.coordinate.InFlightRequest;
 import io.whorl.core.coordinate.KeySlots;
+import io.whorl.core.coordinate.PeerHealth;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
@@ -286,7 +287,7 @@ public final class WriteForwarder
     private void limitWaitForChecks() {
         long halfTime = params.remainingNanos(shard) / 2;
         if (!pendingChecks.isEmpty() && halfTime < PeerMonitor.MAX_CHECK_NANOS) {
-            shard.schedule(halfTime, () -> List.copyOf(pendingChecks).forEach(node -> onChecked(node, false)));
+            shard.schedule(halfTime, () -> List.copyOf(pendingChecks).forEach(node -> endCheck(node, false)));
         }
     }
 
@@ -296,10 +297,29 @@ public final class WriteForwarder
 
     @Override
     public void onChecked(NodeId node, boolean responded) {
+        endCheck(node, responded || keepsPlaceWhileSlow(node));
+    }
+
+    /**
+     * A node of an older release neither claims nor grants the role of coordinator. While a replica is on such a node, passing
+     * over a node that is only slow could give the key two coordinators.
+     */
+    private boolean keepsPlaceWhileSlow(NodeId node) {
+        PeerHealth peers = shard.peers();
+        return write.needsFirstReplica()
+                && shard.isReachable(node)
+                && !peers.isUnresponsive(node)
+                && candidates.stream()
+                        .anyMatch(other -> !other.equals(shard.self())
+                                && peers.isConnected(other)
+                                && !peers.supportsWriteOrder(other));
+    }
+
+    private void endCheck(NodeId node, boolean isUsable) {
         if (completion.isDeregistered() || !pendingChecks.remove(node)) {
             return;
         }
-        if (!responded && candidates.remove(node)) {
+        if (!isUsable && candidates.remove(node)) {
             if (mayFallBack()) {
                 checksFallbacks = true;
             } else {
