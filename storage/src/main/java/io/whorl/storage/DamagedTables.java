@@ -1,6 +1,7 @@
 package io.whorl.storage;
 
 import io.whorl.core.spi.StorageException;
+import io.whorl.storage.directory.BackgroundCheck;
 import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import java.io.IOException;

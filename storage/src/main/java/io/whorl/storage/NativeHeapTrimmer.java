@@ -1,5 +1,6 @@
 package io.whorl.storage;
 
+import io.whorl.storage.directory.BackgroundCheck;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;

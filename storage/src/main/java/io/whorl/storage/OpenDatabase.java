@@ -52,13 +52,16 @@ record OpenDatabase(
             TableCompatibility.check(data.database(), RocksDB.rocksdbVersion());
             NativePath nativePath = NativePath.of(absolute);
             resources.push(nativePath);
+            restoreDurableMarker(data);
             RocksHandles rocks = openDatabase(data, nativePath, options, memory);
             resources.push(rocks);
             DurableMarker durableMarker = DurableMarker.open(data.durableMarker());
             resources.push(durableMarker);
             SyncedFiles.syncDirectory(absolute);
-            checkRecovered(absolute, rocks.db().getLatestSequenceNumber(), durableMarker);
-            OpenMarker openMarker = OpenMarker.markOpen(data, durableMarker.existed(), OpenMarker.BOOT_ID);
+            long recovered = rocks.db().getLatestSequenceNumber();
+            checkRecovered(absolute, recovered, durableMarker);
+            OpenMarker openMarker =
+                    OpenMarker.markOpen(data, durableMarker.existed() || recovered > 0, OpenMarker.BOOT_ID);
             FreeSpaceGuard freeSpace = new FreeSpaceGuard(absolute, options.minFreeBytes());
             DirectoryLossSignal loss = new DirectoryLossSignal();
             DirectoryWatcher watcher = new DirectoryWatcher(data, lock, rocks::db, loss);
@@ -70,6 +73,25 @@ record OpenDatabase(
         } finally {
             if (!complete) {
                 closeAll(resources);
+            }
+        }
+    }
+
+    /**
+     * Replaces a missing or damaged marker. Any batch in the log may have been synced, so a recovery has to find them all.
+     * Otherwise RocksDB would silently drop those that follow a damaged one.
+     */
+    private static void restoreDurableMarker(DataDirectory data) throws IOException {
+        if (DurableMarker.sequenceIn(data.durableMarker()).isPresent() || !Files.isDirectory(data.database())) {
+            return;
+        }
+        long logged = WalFile.lastSequenceIn(data.database());
+        if (logged > 0) {
+            LOG.warn(
+                    "restoring {} from the write-ahead log; this start cannot check whether the log has lost its end",
+                    data.durableMarker());
+            try (DurableMarker marker = DurableMarker.open(data.durableMarker())) {
+                marker.write(logged);
             }
         }
     }

@@ -5,6 +5,7 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.storage.PurgePass.PurgeSlice;
 import io.whorl.storage.PurgeSchedule.PurgeDelay;
 import io.whorl.storage.PurgeSchedule.PurgeSample;
+import io.whorl.storage.directory.BackgroundCheck;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import java.io.File;

@@ -16,24 +16,40 @@ final class RecoveryLinks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryLinks.class);
 
     /** RocksDB ignores a file with this prefix. */
-    private static final String PREFIX = "unrecovered-";
+    static final String PREFIX = "unrecovered-";
 
     private final Path database;
+    private final boolean coversAllFiles;
     private boolean isComplete;
 
     /** Links the logs and tables, unless the file system has no hard links. */
     RecoveryLinks(Path database) {
         this.database = database;
+        this.coversAllFiles = !Files.isDirectory(database) || linkAll(database);
+    }
+
+    private static boolean linkAll(Path database) {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(database, "[0-9]*.{log,sst}")) {
             for (Path file : files) {
                 Path link = file.resolveSibling(PREFIX + file.getFileName());
-                if (Files.size(file) > 0 && !Files.exists(link)) {
+                if (Files.size(file) > 0 && !isLinked(file, link)) {
                     Files.createLink(link, file);
                 }
             }
+            return true;
         } catch (IOException | UnsupportedOperationException e) {
             LOG.debug("could not link the files of {}", database, e);
+            return false;
         }
+    }
+
+    private static boolean isLinked(Path file, Path link) throws IOException {
+        return Files.exists(file) && Files.exists(link) && Files.isSameFile(file, link);
+    }
+
+    /** Returns false if a recovery could delete a file for good. */
+    boolean coversAllFiles() {
+        return coversAllFiles;
     }
 
     /** Records that the recovery has found every batch that it had to. */
@@ -53,7 +69,7 @@ final class RecoveryLinks implements AutoCloseable {
         try (DirectoryStream<Path> links = Files.newDirectoryStream(database, PREFIX + "*")) {
             for (Path link : links) {
                 Path file = link.resolveSibling(link.getFileName().toString().substring(PREFIX.length()));
-                if (isComplete || (Files.exists(file) && Files.isSameFile(file, link))) {
+                if (isComplete || isLinked(file, link)) {
                     Files.delete(link);
                 }
             }

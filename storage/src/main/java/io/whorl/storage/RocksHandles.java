@@ -156,11 +156,16 @@ final class RocksHandles implements AutoCloseable {
         descriptors.forEach(family -> family.getOptions().setDisableAutoCompactions(!compacts));
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         ManifestSeal.check(database);
-        long durable = DurableMarker.sequenceIn(new DataDirectory(database.getParent()).durableMarker());
+        long durable = DurableMarker.sequenceIn(new DataDirectory(database.getParent()).durableMarker())
+                .orElse(0);
+        long required = Math.max(durable, sequenceAtClose);
         try (RecoveryLinks links = new RecoveryLinks(database)) {
+            if (!links.coversAllFiles() && required > 0) {
+                requireRecoverable(required, dbOptions, descriptors);
+            }
             db = register(RocksDB.open(dbOptions, database.toString(), descriptors, handles));
             handles.forEach(this::register);
-            if (db.getLatestSequenceNumber() >= Math.max(durable, sequenceAtClose)) {
+            if (db.getLatestSequenceNumber() >= required) {
                 links.markComplete();
             }
         }
@@ -173,6 +178,17 @@ final class RocksHandles implements AutoCloseable {
         readOptions = register(new ReadOptions());
         nonBlockingWriteOptions = register(new WriteOptions().setNoSlowdown(true));
         blockingWriteOptions = register(new WriteOptions());
+    }
+
+    /** Rehearses the recovery in read-only mode, which deletes no file. That takes about as long as the recovery itself. */
+    private void requireRecoverable(long sequence, DBOptions dbOptions, List<ColumnFamilyDescriptor> descriptors)
+            throws RocksDBException {
+        // Closing the database closes the handles of its column families too.
+        try (RocksDB rehearsal = RocksDB.openReadOnly(dbOptions, database.toString(), descriptors, new ArrayList<>())) {
+            if (rehearsal.getLatestSequenceNumber() < sequence) {
+                throw TableFile.corruption("the log or the manifest has lost batches that had been synced");
+            }
+        }
     }
 
     private DBOptions dbOptions(DiskBudget disk, RocksMemoryLease lease, boolean create) {

@@ -1,5 +1,6 @@
 package io.whorl.storage;
 
+import io.whorl.storage.directory.BackgroundCheck;
 import java.util.Optional;
 import org.rocksdb.Cache;
 import org.rocksdb.LRUCache;

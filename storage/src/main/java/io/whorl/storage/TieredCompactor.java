@@ -2,6 +2,7 @@ package io.whorl.storage;
 
 import io.whorl.core.spi.Space;
 import io.whorl.storage.TieringPolicy.LevelZeroCapacity;
+import io.whorl.storage.directory.BackgroundCheck;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import java.nio.file.Path;
 import java.time.Duration;

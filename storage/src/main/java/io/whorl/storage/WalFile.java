@@ -4,8 +4,10 @@ import io.whorl.core.version.ByteReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -19,6 +21,7 @@ import java.util.zip.CRC32C;
  * file     = block …                              32 KiB each; a batch that does not fit is split into fragments
  * fragment = masked CRC32C (4) | length (2) | type (1) | bytes                                     little-endian
  * batch    = sequence number (8) | count (4) | (tag | column family, unless it is the default | key | value) …
+ * link     = number of the previous file (8) | its size (8) | sequence number of its last batch (8)   the first fragment
  * </pre>
  */
 final class WalFile {
@@ -32,6 +35,8 @@ final class WalFile {
     static final int FIRST = 2;
     static final int MIDDLE = 3;
     static final int LAST = 4;
+
+    private static final int LINK_SEQUENCE_OFFSET = 16;
 
     private static final int BATCH_HEADER_BYTES = 12;
     private static final int DELETE = 0x0;
@@ -47,19 +52,41 @@ final class WalFile {
     /** The fragments of the current batch; null between batches, and if one of them is lost. */
     private ByteArrayOutputStream batch;
 
+    /** The highest sequence number that was written, as far as this file shows. */
+    private long lastSequence;
+
     private WalFile(FileExtract extract) {
         this.extract = extract;
     }
 
     /** Passes the puts of all intact batches to an extract, and the other batches as unreadable bytes. */
     static void read(Path file, FileExtract extract) throws IOException {
-        WalFile log = new WalFile(extract);
-        try (InputStream in = Files.newInputStream(file)) {
-            for (byte[] block = in.readNBytes(BLOCK_BYTES); block.length > 0; block = in.readNBytes(BLOCK_BYTES)) {
-                log.readBlock(ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN));
+        new WalFile(extract).readAll(file);
+    }
+
+    /** Returns the highest sequence number that the intact records of a database's log show to have been written. */
+    static long lastSequenceIn(Path database) throws IOException {
+        WalFile log = new WalFile(new FileExtract((space, key, value) -> true, OutputStream.nullOutputStream()));
+        try (DirectoryStream<Path> files =
+                Files.newDirectoryStream(database, "{," + RecoveryLinks.PREFIX + "}[0-9]*.log")) {
+            for (Path file : files) {
+                log.readAll(file);
             }
         }
-        log.abandonBatch();
+        return log.lastSequence;
+    }
+
+    private void readAll(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            for (byte[] block = in.readNBytes(BLOCK_BYTES); block.length > 0; block = in.readNBytes(BLOCK_BYTES)) {
+                readBlock(littleEndian(block));
+            }
+        }
+        abandonBatch();
+    }
+
+    private static ByteBuffer littleEndian(byte[] bytes) {
+        return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     private void readBlock(ByteBuffer block) throws IOException {
@@ -107,6 +134,8 @@ final class WalFile {
 
     private void readFragment(byte type, byte[] fragment) throws IOException {
         if (Byte.toUnsignedInt(type) == WalCompatibility.PREDECESSOR_RECORD) {
+            // The batch may be empty, and has then not used its sequence number.
+            lastSequence = Math.max(lastSequence, littleEndian(fragment).getLong(LINK_SEQUENCE_OFFSET) - 1);
             return;
         }
         if (type < WHOLE || type > LAST) {
@@ -122,7 +151,7 @@ final class WalFile {
         }
         batch.write(fragment);
         if (type == WHOLE || type == LAST) {
-            readBatch(new ByteReader(batch.toByteArray()));
+            readBatch(batch.toByteArray());
             batch = null;
         }
     }
@@ -134,8 +163,11 @@ final class WalFile {
         }
     }
 
-    private void readBatch(ByteReader in) throws IOException {
+    private void readBatch(byte[] bytes) throws IOException {
+        ByteReader in = new ByteReader(bytes);
         in.skip(BATCH_HEADER_BYTES);
+        ByteBuffer header = littleEndian(bytes);
+        lastSequence = Math.max(lastSequence, header.getLong() + header.getInt() - 1);
         while (in.remaining() > 0) {
             int tag = in.u8();
             long family = tag == FAMILY_PUT || tag == FAMILY_DELETE || tag == FAMILY_DELETE_RANGE ? in.varint() : 0;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageEngine.Cursor;
+import io.whorl.core.spi.StorageEngine.PreviousShutdown;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
@@ -22,6 +23,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.FlushOptions;
 
 /** Checks that corrupt and missing files are detected on open or on read, and never appear as absent values. */
@@ -123,17 +126,42 @@ class RocksCorruptionTest {
         }
     }
 
-    @Test
-    void failed_starts_keep_the_batches_that_follow_a_damaged_one() throws Exception {
+    /** A second fault, which takes away one of the means by which a start protects its files. */
+    private enum FurtherFault {
+        NONE,
+        NO_HARD_LINKS,
+        DAMAGED_MARKER,
+        MISSING_MARKER
+    }
+
+    private void inject(FurtherFault fault) throws IOException {
+        if (fault == FurtherFault.DAMAGED_MARKER) {
+            flip(pristine.resolve("DURABLE"), 5);
+        } else if (fault == FurtherFault.MISSING_MARKER) {
+            Files.delete(pristine.resolve("DURABLE"));
+        } else if (fault == FurtherFault.NO_HARD_LINKS) {
+            // Linking fails if another file has the link's name.
+            for (Path file : DatabaseFile.list(pristine.resolve("rocks"))) {
+                Files.createFile(file.resolveSibling("unrecovered-" + file.getFileName()));
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void failed_starts_keep_the_batches_that_follow_a_damaged_one(FurtherFault fault) throws Exception {
         flip(largestWal(pristine), 1_000);
+        inject(fault);
         assertThat(assertOpenFails(pristine)).hasMessageContaining("synced");
         assertThat(assertOpenFails(pristine)).hasMessageContaining("synced");
 
         assertThat(countKeysInFiles(pristine)).isEqualTo(ENTRIES - 1);
     }
 
-    @Test
-    void a_failed_start_keeps_the_tables_that_the_manifest_has_lost_since_the_last_start() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void a_failed_start_keeps_the_tables_that_the_manifest_has_lost_since_the_last_start(FurtherFault fault)
+            throws Exception {
         Path database = pristine.resolve("rocks");
         Path manifest;
         long sealedBytes;
@@ -144,18 +172,21 @@ class RocksCorruptionTest {
             sealedBytes = Files.size(manifest);
             RocksHandles rocks = open.rocks();
             rocks.db().put(rocks.family(Space.RECORDS), StorageProcess.key(ENTRIES), value(0));
+            rocks.db().put(rocks.family(Space.RECORDS), StorageProcess.key(ENTRIES + 1), value(1));
             rocks.db().flush(flush, rocks.family(Space.RECORDS));
             open.durableMarker().write(rocks.db().getLatestSequenceNumber());
         } finally {
             open.close();
         }
         truncate(manifest, Files.size(manifest) - sealedBytes);
+        inject(fault);
 
         assertThat(assertOpenFails(pristine)).hasMessageContaining("synced");
 
-        assertThat(countKeysInFiles(pristine)).isEqualTo(ENTRIES + 1);
+        assertThat(countKeysInFiles(pristine)).isEqualTo(ENTRIES + 2);
         assertThat(DatabaseFile.list(database))
-                .filteredOn(file -> file.toString().endsWith(".sst"))
+                .filteredOn(file ->
+                        file.toString().endsWith(".sst") && file.toFile().length() > 0)
                 .as("each table once")
                 .hasSize(2);
     }
@@ -171,11 +202,44 @@ class RocksCorruptionTest {
         return keys.size();
     }
 
-    @Test
-    void a_complete_recovery_leaves_nothing_of_the_old_wal() throws Exception {
-        String recovered = largestWal(pristine).getFileName().toString();
+    @ParameterizedTest
+    @EnumSource
+    void intact_files_open_after_a_flush(FurtherFault fault) throws Exception {
+        OpenDatabase open = OpenDatabase.open(pristine, RocksOptions.defaults(), RocksMemory.defaults());
+        try (FlushOptions flush = new FlushOptions();
+                org.rocksdb.WriteBatch empty = new org.rocksdb.WriteBatch()) {
+            RocksHandles rocks = open.rocks();
+            rocks.db().put(rocks.family(Space.META), StorageProcess.key(0), new byte[10_000]);
+            rocks.db().write(rocks.blockingWriteOptions(), empty);
+            rocks.db().flush(flush, rocks.family(Space.META));
+            rocks.db().write(rocks.blockingWriteOptions(), empty);
+        } finally {
+            open.close();
+        }
+        inject(fault);
 
+        assertPristine(pristine);
+    }
+
+    @Test
+    void a_missing_durable_file_does_not_hide_a_power_loss() throws Exception {
         open(pristine).close();
+        Files.writeString(pristine.resolve("OPENED"), "open unknown settled\n");
+        inject(FurtherFault.MISSING_MARKER);
+
+        OpenDatabase open = OpenDatabase.open(pristine, RocksOptions.defaults(), RocksMemory.defaults());
+        open.close();
+
+        assertThat(open.openMarker().opened()).isEqualTo(PreviousShutdown.POWER_MAY_HAVE_FAILED);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_complete_recovery_leaves_nothing_of_the_old_wal(FurtherFault fault) throws Exception {
+        String recovered = largestWal(pristine).getFileName().toString();
+        inject(fault);
+
+        assertPristine(pristine);
 
         assertThat(pristine.resolve("rocks"))
                 .isDirectoryNotContaining(file -> file.toString().endsWith(recovered));

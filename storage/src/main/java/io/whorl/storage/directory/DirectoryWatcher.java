@@ -11,6 +11,7 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -53,9 +54,8 @@ public final class DirectoryWatcher implements AutoCloseable {
     private final DirectoryLossSignal loss;
     private final Object lockFileKey;
     private final Object databaseKey;
-    private final Thread thread;
-    private final Object monitor = new Object();
-    private boolean stopping;
+    private final BackgroundCheck checks;
+
     private int consecutiveProblems;
     private FileTime listedAt;
     private Set<String> walFiles;
@@ -75,16 +75,16 @@ public final class DirectoryWatcher implements AutoCloseable {
         this.lockFileKey = fileKey(lockFile());
         this.databaseKey = fileKey(data.database());
         this.walFiles = walFilesOf(list());
-        this.thread = new Thread(this::run, "whorl-storage-watch-" + data.path().getFileName());
-        thread.setDaemon(true);
-        thread.start();
+        this.checks = new BackgroundCheck(
+                "whorl-storage-watch-" + data.path().getFileName(),
+                Duration.ofMillis(INTERVAL_MILLIS),
+                this::checkOrStop);
+        checks.start();
     }
 
-    private void run() {
-        while (awaitNextCheck()) {
-            if (!checkIntact()) {
-                return;
-            }
+    private void checkOrStop() {
+        if (!checkIntact()) {
+            checks.stop();
         }
     }
 
@@ -114,24 +114,6 @@ public final class DirectoryWatcher implements AutoCloseable {
             db.get().cancelAllBackgroundWork(false);
         } catch (RocksDBException e) {
             LOG.warn("could not stop the database in {} from deleting files", data.path(), e);
-        }
-    }
-
-    /** Waits until the next check is due. Returns false if the watcher has been closed. */
-    private boolean awaitNextCheck() {
-        synchronized (monitor) {
-            long deadline = System.nanoTime() + INTERVAL_MILLIS * 1_000_000;
-            long remainingMillis = INTERVAL_MILLIS;
-            while (!stopping && remainingMillis > 0) {
-                try {
-                    monitor.wait(remainingMillis);
-                } catch (InterruptedException e) {
-                    // Some applications interrupt all their threads. Only close() stops this one.
-                    LOG.debug("ignored an interrupt", e);
-                }
-                remainingMillis = (deadline - System.nanoTime()) / 1_000_000;
-            }
-            return !stopping;
         }
     }
 
@@ -275,20 +257,6 @@ public final class DirectoryWatcher implements AutoCloseable {
     /** Stops the watcher and waits for its thread to exit, unless called on that thread. */
     @Override
     public void close() {
-        synchronized (monitor) {
-            stopping = true;
-            monitor.notifyAll();
-        }
-        boolean interrupted = false;
-        while (thread != Thread.currentThread() && thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        checks.stop();
     }
 }

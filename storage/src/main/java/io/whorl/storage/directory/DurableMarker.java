@@ -54,21 +54,19 @@ public final class DurableMarker implements AutoCloseable {
         }
     }
 
-    /** Returns the file's sequence number, or zero if the file is missing or unreadable. */
-    public static long sequenceIn(Path file) {
+    /** Returns the file's sequence number, or empty if the file is missing or unreadable. */
+    public static OptionalLong sequenceIn(Path file) {
         try (RandomAccessFile handle = new RandomAccessFile(file.toFile(), "r")) {
-            return decode(handle).orElse(0);
+            return decode(handle);
         } catch (IOException e) {
-            return 0;
+            return OptionalLong.empty();
         }
     }
 
     private static long read(RandomAccessFile handle, Path file) throws IOException {
         OptionalLong number = decode(handle);
         if (number.isEmpty()) {
-            LOG.warn(
-                    "{} is corrupt and will be rewritten; this start cannot check whether synced batches were lost",
-                    file);
+            LOG.warn("{} is corrupt and will be rewritten", file);
         }
         return number.orElse(0);
     }

@@ -1,11 +1,11 @@
-package io.whorl.storage;
+package io.whorl.storage.directory;
 
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A daemon thread that runs a check at a fixed interval until it is stopped. */
-final class BackgroundCheck {
+public final class BackgroundCheck {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundCheck.class);
 
     private final Duration interval;
@@ -14,7 +14,7 @@ final class BackgroundCheck {
     private boolean stopping;
     private boolean woken;
 
-    BackgroundCheck(String threadName, Duration interval, Runnable check) {
+    public BackgroundCheck(String threadName, Duration interval, Runnable check) {
         this.interval = interval;
         this.check = check;
         this.thread = new Thread(this::run, threadName);
@@ -22,7 +22,7 @@ final class BackgroundCheck {
     }
 
     /** Starts the thread. The first check follows after one interval. */
-    void start() {
+    public void start() {
         thread.start();
     }
 
@@ -50,13 +50,13 @@ final class BackgroundCheck {
     }
 
     /** Makes the next check due at once. */
-    synchronized void wake() {
+    public synchronized void wake() {
         woken = true;
         notifyAll();
     }
 
     /** Waits for a running check to return, and for the thread to exit, unless the check itself calls this. */
-    void stop() {
+    public void stop() {
         synchronized (this) {
             stopping = true;
             notifyAll();
