@@ -27,9 +27,13 @@ public final class KeyList<K> {
     private final Map<ByteKey, Integer> indexByKey = new HashMap<>();
     private long heldBytes;
 
+    /** The call may hold this much without a look at the heap. */
+    private long uncheckedBytes;
+
     public KeyList(Encoding<K, ?> encoding, Platform platform) {
         this.platform = platform;
         this.heapBytes = platform.maxHeapBytes();
+        this.uncheckedBytes = heapBytes / 4;
         this.encoding = encoding;
     }
 
@@ -53,7 +57,7 @@ public final class KeyList<K> {
      * @throws OverloadedException if the call could exhaust the heap, which would stop the node
      */
     public void hold(long addedBytes) {
-        if (heldBytes > heapBytes / 4 && platform.usedHeapBytes() > heapBytes / 4 * 3) {
+        if (heldBytes > uncheckedBytes && isHeapFull()) {
             throw new OverloadedException(
                     Duration.ofNanos(MemoryAccount.RETRY_NANOS),
                     "the call needs more than a quarter of the heap of " + heapBytes + " bytes for its first "
@@ -62,6 +66,17 @@ public final class KeyList<K> {
                             + " blocking putAll needs less heap than the asynchronous one");
         }
         heldBytes += addedBytes;
+    }
+
+    /** Garbage must not fail a call. As the JDK does for direct memory, this method has it collected before it gives up. */
+    private boolean isHeapFull() {
+        long limit = heapBytes / 4 * 3;
+        if (platform.usedHeapBytes() <= limit) {
+            return false;
+        }
+        long free = limit - platform.liveHeapBytes();
+        uncheckedBytes = heldBytes + Math.max(free / 2, heapBytes / 32);
+        return free < 0;
     }
 
     /** Returns the start of an encoded composite key: the length field and the partition part. */

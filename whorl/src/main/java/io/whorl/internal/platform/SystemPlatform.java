@@ -88,6 +88,12 @@ final class SystemPlatform implements Platform {
     }
 
     @Override
+    public long liveHeapBytes() {
+        System.gc();
+        return usedHeapBytes();
+    }
+
+    @Override
     public <T> WeakReference<T> newWeakReference(T referent) {
         return new WeakReference<>(referent);
     }
