@@ -6,7 +6,7 @@ import io.whorl.BucketOperations;
 import io.whorl.api.Codec;
 import io.whorl.api.Registers;
 import io.whorl.internal.register.RegistersHandle;
-import io.whorl.internal.register.TransactionGate;
+import io.whorl.internal.transaction.TransactionGate;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;

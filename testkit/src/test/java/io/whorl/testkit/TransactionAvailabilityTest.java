@@ -15,7 +15,7 @@ import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.register.RegistersHandle;
-import io.whorl.internal.register.TransactionGate;
+import io.whorl.internal.transaction.TransactionGate;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;

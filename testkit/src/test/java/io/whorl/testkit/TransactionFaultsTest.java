@@ -24,7 +24,7 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.StoredRegisters;
 import io.whorl.internal.register.RegistersHandle;
-import io.whorl.internal.register.TransactionGate;
+import io.whorl.internal.transaction.TransactionGate;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.Violation;
 import io.whorl.testkit.simulation.product.RunOutcome;

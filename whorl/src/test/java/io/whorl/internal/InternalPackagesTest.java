@@ -35,6 +35,7 @@ class InternalPackagesTest {
             List.of("bulk", "index"),
             List.of("handle"),
             List.of("register", "raw"),
+            List.of("lock", "transaction"),
             List.of("catalog", "admin", "status"),
             List.of("node", "client"));
 

@@ -14,7 +14,7 @@ import io.whorl.internal.platform.Platform;
 import io.whorl.internal.raw.RawBucket;
 import io.whorl.internal.register.RawRegisters;
 import io.whorl.internal.register.RegistersHandle;
-import io.whorl.internal.register.TransactionGate;
+import io.whorl.internal.transaction.TransactionGate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -6,8 +6,8 @@ import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.Conflicts;
 import io.whorl.api.DurationText;
 import io.whorl.api.MemberStatus;
-import io.whorl.api.QuorumUnavailableException;
-import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.WhorlException;
+import io.whorl.internal.request.TransientFailures;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -188,8 +188,8 @@ public final class ConfiguredBuckets {
         }
         try {
             defineEvenWithoutBound(node, name, options, isCache && existing == null);
-        } catch (ChangeRefusedException | QuorumUnavailableException | RequestTimedOutException e) {
-            if (existing == null) {
+        } catch (WhorlException e) {
+            if (existing == null || !TransientFailures.mayChangeLater(e)) {
                 throw e;
             }
             LOG.warn(

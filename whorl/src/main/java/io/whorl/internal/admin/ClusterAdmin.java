@@ -2,9 +2,7 @@ package io.whorl.internal.admin;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.ChangeRefusedException;
-import io.whorl.api.OverloadedException;
-import io.whorl.api.QuorumUnavailableException;
-import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.WhorlException;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.LivenessMessage.PeerStatus;
@@ -18,6 +16,7 @@ import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterChange.ChangeBucket;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.request.RequestDispatcher;
+import io.whorl.internal.request.TransientFailures;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -83,10 +82,10 @@ public final class ClusterAdmin {
             } else {
                 changes.submit("raising the cluster level", new ClusterChange.RaiseLevel(ClusterLevel.SPARE_GATES));
             }
-        } catch (ChangeRefusedException
-                | QuorumUnavailableException
-                | RequestTimedOutException
-                | OverloadedException e) {
+        } catch (WhorlException e) {
+            if (!TransientFailures.mayChangeLater(e)) {
+                throw e;
+            }
             LOG.warn(SINGLE_GATE, e.getMessage());
         }
     }

@@ -3,11 +3,12 @@ package io.whorl.internal.register;
 import java.util.Optional;
 
 /**
- * One acquisition of a lock, as {@link LockClaim} and {@link LockRelease} see it. Called on the timer lane too.
+ * One acquisition of a lock, as its claim and its release see it. Called on the timer lane too. Only a value of this type may
+ * replace a lock through a handle.
  *
  * @param <V> the value of the lock's register
  */
-interface LeaseOwner<V> {
+public interface LeaseOwner<V> {
     /** Returns the time after which the lock is free even without a release. */
     long leaseNanos();
 

@@ -170,7 +170,7 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
         RegisterOperation read = ops.readRequest(key);
         RegisterResult current = Op.counted(ops.requests(), RequestKind.GET, () -> ops.prepare(read))
                 .await();
-        LockOwnership.requireNoLock(ops.bucket(), current.value());
+        RegisterOps.requireNoLock(ops.bucket(), current.value());
         // If the removal fails, another caller has put a value since the call began, which may stay.
         return current.value() != null
                 && hasVersion.test(current.version())

@@ -25,6 +25,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.internal.register.RegisterUpdate.RegisterEdit;
 import io.whorl.internal.request.Encoding;
+import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.RequestDispatcher;
@@ -94,11 +95,11 @@ public record RegisterOps<K, V>(
                 requests, bucket, encoding, highestVersions, timeoutNanos, repeatedOperation, timeToLiveMillis, true);
     }
 
-    int partitions() {
+    public int partitions() {
         return highestVersions.length();
     }
 
-    int partition(byte[] key) {
+    public int partition(byte[] key) {
         return KeyHash.partition(bucket.hash(key), partitions());
     }
 
@@ -129,7 +130,7 @@ public record RegisterOps<K, V>(
         return OperationBinding.of(requests.node().state().orElseThrow().id().value(), bucket.number(), key);
     }
 
-    Op<Optional<Held<V>>> get(K key) {
+    public Op<Optional<Held<V>>> get(K key) {
         return Op.counted(requests, RequestKind.GET, () -> {
             RegisterOperation read = readRequest(key);
             return prepare(read, result -> toHeld(read, result));
@@ -244,7 +245,7 @@ public record RegisterOps<K, V>(
     private Op<Change<V>> changeOp(RequestKind kind, RegisterOperationType type, K key, long version, V value) {
         return Op.counted(requests, kind, () -> {
             RegisterOperation request = changeRequest(type, key, version, value);
-            boolean isRenewal = value instanceof LockOwnership;
+            boolean isRenewal = value instanceof LeaseOwner;
             RegisterOperation change = isRenewal ? request : request.sparingLock();
             return prepare(change, result -> toChangeUnlessLock(change, result))
                     .mapFailure(thrown -> withRetryToken(thrown, change));
@@ -255,7 +256,7 @@ public record RegisterOps<K, V>(
      * Replaces a version, or removes it if the value is null, as one step of a call that takes no token. A timeout
      * therefore offers none.
      */
-    Change<V> changeAsStep(K key, long version, V value) {
+    public Change<V> changeAsStep(K key, long version, V value) {
         RegisterOperationType type = value == null ? RegisterOperationType.REMOVE : RegisterOperationType.REPLACE;
         return Op.counted(requests, value == null ? RequestKind.DELETE : RequestKind.PUT, () -> {
                     RegisterOperation change = changeRequest(type, key, version, value);
@@ -264,7 +265,7 @@ public record RegisterOps<K, V>(
                 .await();
     }
 
-    RegisterOperation readRequest(K key) {
+    public RegisterOperation readRequest(K key) {
         return encodedReadRequest(encoding.key(key));
     }
 
@@ -273,7 +274,7 @@ public record RegisterOps<K, V>(
     }
 
     /** @param version the version to replace or remove; ignored for a {@code putIfAbsent} */
-    RegisterOperation changeRequest(RegisterOperationType type, K key, long version, V value) {
+    public RegisterOperation changeRequest(RegisterOperationType type, K key, long version, V value) {
         byte[] bytes = encoding.key(key);
         boolean isPut = type == RegisterOperationType.PUT_IF_ABSENT;
         byte[] encoded = type == RegisterOperationType.REMOVE ? null : encoding.value(value);
@@ -305,7 +306,7 @@ public record RegisterOps<K, V>(
     }
 
     /** Returns the change that writes a value, on the condition that the register is still as it was read. */
-    RegisterOperation writeRequest(K key, Optional<Held<V>> current, V value) {
+    public RegisterOperation writeRequest(K key, Optional<Held<V>> current, V value) {
         return current.isPresent()
                 ? changeRequest(
                         RegisterOperationType.REPLACE, key, current.get().version(), value)
@@ -317,18 +318,18 @@ public record RegisterOps<K, V>(
         return changeRequest(RegisterOperationType.REMOVE, key, current.version(), null);
     }
 
-    RequestSender<RegisterResult> sender(RegisterOperation request) {
+    public RequestSender<RegisterResult> sender(RegisterOperation request) {
         return (gateway, callback) ->
                 gateway.submit(bucket, new RegisterRequest(request), CoordinatorOptions.of(0, timeoutNanos), callback);
     }
 
-    RequestSender<RegisterPage> scanSender(int partition, RegisterRange range) {
+    public RequestSender<RegisterPage> scanSender(int partition, RegisterRange range) {
         return (gateway, callback) -> gateway.submit(
                 bucket, new RegisterScanRequest(partition, range), CoordinatorOptions.of(0, timeoutNanos), callback);
     }
 
     /** Returns an operation that sends one request, and returns its result undecoded. */
-    PreparedOp<RegisterResult> prepare(RegisterOperation request) {
+    public PreparedOp<RegisterResult> prepare(RegisterOperation request) {
         return prepare(request, Function.identity());
     }
 
@@ -361,7 +362,7 @@ public record RegisterOps<K, V>(
         highestVersions.accumulateAndGet(partition(request.key()), result.version(), Math::max);
     }
 
-    Optional<Held<V>> toHeld(RegisterOperation request, RegisterResult result) {
+    public Optional<Held<V>> toHeld(RegisterOperation request, RegisterResult result) {
         observe(request, result);
         return result.value() == null
                 ? Optional.empty()
@@ -369,7 +370,7 @@ public record RegisterOps<K, V>(
     }
 
     /** Decodes a register's value. If the codec rejects the value of a lock, the failure says so. */
-    V decode(byte[] value) {
+    public V decode(byte[] value) {
         try {
             return encoding.decode(value);
         } catch (CodecException e) {
@@ -388,12 +389,23 @@ public record RegisterOps<K, V>(
         if (!result.applied()
                 && request.type() != RegisterOperationType.PUT_IF_ABSENT
                 && result.version() == request.expected()) {
-            LockOwnership.requireNoLock(bucket, result.value());
+            requireNoLock(bucket, result.value());
         }
         return toChange(request, result);
     }
 
-    Change<V> toChange(RegisterOperation request, RegisterResult result) {
+    /**
+     * Rejects the change of an application's register that turns out to be a lock.
+     *
+     * @param stored the value that would be replaced; null for none
+     */
+    public static void requireNoLock(BucketDefinition bucket, byte[] stored) {
+        if (LockMarker.isIn(stored)) {
+            throw FailureTranslator.exception(LockMarker.rejection("a key of bucket '" + bucket.name() + "'"));
+        }
+    }
+
+    public Change<V> toChange(RegisterOperation request, RegisterResult result) {
         return new Change<>(result.applied(), toHeld(request, result));
     }
 }

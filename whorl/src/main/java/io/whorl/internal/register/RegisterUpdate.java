@@ -111,7 +111,7 @@ final class RegisterUpdate<K, V, R> implements KeyUpdate<R> {
                 return Optional.of(inquiry);
             }
         }
-        LockOwnership.requireNoLock(ops.bucket(), result.value());
+        RegisterOps.requireNoLock(ops.bucket(), result.value());
         current = ops.toHeld(request, result);
         if (!isRead && request != inquiry) {
             contended = true;

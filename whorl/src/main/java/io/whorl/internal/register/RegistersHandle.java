@@ -113,7 +113,7 @@ public final class RegistersHandle<K, V> implements Registers<K, V> {
     }
 
     /** Validates the timeout of a call on registers, and caps it. */
-    static long timeoutNanos(Duration timeout) {
+    public static long timeoutNanos(Duration timeout) {
         if (timeout.isZero() || timeout.isNegative()) {
             throw new IllegalArgumentException("timeout must be positive, but was " + DurationText.of(timeout));
         }

@@ -1,5 +1,6 @@
 package io.whorl.internal.request;
 
+import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.PartialFailureException;
 import io.whorl.api.WhorlException;
@@ -19,6 +20,14 @@ public final class TransientFailures {
         }
         return failure instanceof WhorlException known
                 && FailureTranslator.of(known).kind().isTransient();
+    }
+
+    /**
+     * Returns true if a change of the cluster may succeed later. The cluster refuses some changes while a member is down, or runs an
+     * older release.
+     */
+    public static boolean mayChangeLater(WhorlException failure) {
+        return failure instanceof ChangeRefusedException || isTransient(failure);
     }
 
     /** Like {@link #isTransient(Throwable)}, but false if the failure says that the caller's own node or client is closed. */

@@ -202,6 +202,7 @@ final class SessionLineage {
             try {
                 bucket.readAndRepair(id).state().ifPresent(markers::add);
             } catch (QuorumUnavailableException | ReplicasFailedException | RequestTimedOutException e) {
+                // An overloaded or closing node fails the request instead, because a prompt retry can make the check.
                 LOG.debug("An earlier id of a session cannot be checked for a logout: {}", e.getMessage());
             }
         }

@@ -2,11 +2,10 @@ package io.whorl.spring.session;
 
 import io.whorl.Whorl;
 import io.whorl.api.BucketOptions;
-import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.Codec;
 import io.whorl.api.Durability;
-import io.whorl.api.QuorumUnavailableException;
-import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.WhorlException;
+import io.whorl.internal.request.TransientFailures;
 import io.whorl.spring.ConfiguredBuckets;
 import io.whorl.spring.WhorlProperties;
 import java.time.Duration;
@@ -106,8 +105,8 @@ final class SessionRepositoryFactory {
                     bucket,
                     options.durability(existing == null ? durability : existing.durability())
                             .build());
-        } catch (ChangeRefusedException | QuorumUnavailableException | RequestTimedOutException e) {
-            if (existing == null) {
+        } catch (WhorlException e) {
+            if (existing == null || !TransientFailures.mayChangeLater(e)) {
                 throw e;
             }
             LOG.warn(

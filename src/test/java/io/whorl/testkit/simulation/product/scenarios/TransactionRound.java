@@ -11,7 +11,7 @@ import io.whorl.api.Registers;
 import io.whorl.api.Transaction;
 import io.whorl.api.WhorlException;
 import io.whorl.internal.register.RegistersHandle;
-import io.whorl.internal.register.TransactionGate;
+import io.whorl.internal.transaction.TransactionGate;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.checks.TransactionHistory;
 import io.whorl.testkit.simulation.checks.TransactionHistory.RecordedCall;

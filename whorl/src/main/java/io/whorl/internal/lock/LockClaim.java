@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import io.whorl.api.Change;
 import io.whorl.api.Held;
@@ -9,6 +9,8 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
+import io.whorl.internal.register.LeaseOwner;
+import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.RequestSender;

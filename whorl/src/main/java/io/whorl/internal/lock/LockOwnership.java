@@ -1,10 +1,9 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import io.whorl.api.Codec;
 import io.whorl.core.register.LockMarker;
-import io.whorl.core.ring.BucketDefinition;
 import io.whorl.internal.platform.Platform;
-import io.whorl.internal.request.FailureTranslator;
+import io.whorl.internal.register.LeaseOwner;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.UUID;
@@ -95,17 +94,6 @@ public record LockOwnership(long leaseNanos, UUID id, long process) implements L
         return (bytes.length == 3 * Long.BYTES || bytes.length == 4 * Long.BYTES)
                 && in.getLong(0) >= MIN_LEASE.toNanos()
                 && in.getLong(0) <= MAX_LEASE.toNanos();
-    }
-
-    /**
-     * Rejects the change of an application's register that turns out to be a lock.
-     *
-     * @param stored the value that would be replaced; null for none
-     */
-    static void requireNoLock(BucketDefinition bucket, byte[] stored) {
-        if (LockMarker.isIn(stored)) {
-            throw FailureTranslator.exception(LockMarker.rejection("a key of bucket '" + bucket.name() + "'"));
-        }
     }
 
     /** Reports that a register holds an application's value instead of a lock. */

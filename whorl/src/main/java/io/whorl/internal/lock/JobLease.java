@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import io.whorl.api.BucketMismatchException;
 import java.nio.charset.StandardCharsets;

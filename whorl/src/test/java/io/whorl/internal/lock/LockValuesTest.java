@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

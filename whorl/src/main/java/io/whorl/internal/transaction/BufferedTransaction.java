@@ -1,10 +1,12 @@
-package io.whorl.internal.register;
+package io.whorl.internal.transaction;
 
 import io.whorl.api.CodecException;
 import io.whorl.api.Registers;
 import io.whorl.api.Transaction;
 import io.whorl.core.transaction.RegisterAddress;
 import io.whorl.core.transaction.TransactionCoordinator;
+import io.whorl.internal.register.RegisterOps;
+import io.whorl.internal.register.RegistersHandle;
 import io.whorl.internal.request.FailureTranslator;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,10 +1,11 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import io.whorl.api.Held;
 import io.whorl.api.RequestKind;
 import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
+import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.request.Op;
 import java.util.Optional;
 

@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import io.whorl.core.register.LockMarker;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.transaction;
 
 import io.whorl.api.RequestKind;
 import io.whorl.api.Transaction;
@@ -6,6 +6,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.core.congestion.Backoff;
 import io.whorl.internal.lane.StackProbe;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.register.RegistersHandle;
 import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;
 import java.util.List;

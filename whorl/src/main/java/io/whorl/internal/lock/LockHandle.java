@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.Change;
@@ -10,6 +10,8 @@ import io.whorl.core.register.LockLease;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.spi.Lane;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.register.RegisterOps;
+import io.whorl.internal.register.RegistersHandle;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import io.whorl.api.Held;
 import io.whorl.api.RequestKind;
@@ -11,6 +11,8 @@ import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.register.LeaseOwner;
+import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.Optional;

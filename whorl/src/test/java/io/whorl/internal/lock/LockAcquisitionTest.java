@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -22,6 +22,7 @@ import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.lane.CombiningLaneGroup;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.request.CallbackExecutor;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.InFlightCounter;

@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import io.whorl.api.Change;
 import io.whorl.api.Codec;
@@ -13,6 +13,8 @@ import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.spi.Lane;
+import io.whorl.internal.register.LeaseOwner;
+import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.Op;
@@ -173,7 +175,7 @@ public final class JobLock {
         RegisterOperation get = ops.readRequest(key).precedingChange();
         RegisterResult result =
                 Op.counted(requests, RequestKind.GET, () -> ops.prepare(get)).await();
-        LockOwnership.requireNoLock(ops.bucket(), result.value());
+        RegisterOps.requireNoLock(ops.bucket(), result.value());
         return ops.toHeld(get, result);
     }
 

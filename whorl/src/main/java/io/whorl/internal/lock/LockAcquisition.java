@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import io.whorl.api.Change;
 import io.whorl.api.DurationText;
@@ -10,8 +10,9 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.internal.lock.LocalLockTurns.LockName;
 import io.whorl.internal.platform.Platform;
-import io.whorl.internal.register.LocalLockTurns.LockName;
+import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.TransientFailures;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.core.bugs.PlantedBug;
@@ -11,6 +11,7 @@ import io.whorl.core.register.RegisterRange;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.request.SingleRequest;

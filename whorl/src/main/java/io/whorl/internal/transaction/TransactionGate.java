@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.transaction;
 
 import io.whorl.api.Change;
 import io.whorl.api.Codec;
@@ -7,6 +7,8 @@ import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.ring.TransactionBucket;
+import io.whorl.internal.register.RegisterOps;
+import io.whorl.internal.register.RegistersHandle;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.Optional;

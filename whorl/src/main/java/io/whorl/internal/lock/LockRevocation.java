@@ -1,10 +1,11 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
 import io.whorl.api.Change;
 import io.whorl.api.Held;
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.register.RegisterOps;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 

@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.transaction;
 
 import io.whorl.api.Transaction;
 import io.whorl.core.transaction.RegisterAddress;

@@ -1,4 +1,4 @@
-package io.whorl.internal.register;
+package io.whorl.internal.transaction;
 
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.DurationText;
@@ -26,6 +26,7 @@ import io.whorl.core.transaction.SwapContent;
 import io.whorl.core.transaction.TransactionEntry;
 import io.whorl.internal.lane.StackProbe;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.RequestDispatcher;
 import java.time.Duration;
@@ -336,7 +337,7 @@ final class TransactionRequests implements AutoCloseable {
         if (!register.isChanged()) {
             return true;
         }
-        LockOwnership.requireNoLock(register.bucket(), register.readContent().value());
+        RegisterOps.requireNoLock(register.bucket(), register.readContent().value());
         RegisterOperation change = register.toChange(platform.randomUuid().getMostSignificantBits());
         return send(register.bucket(), new RegisterRequest(change.withPriority(priority())))
                 .applied();

@@ -1,14 +1,15 @@
-package io.whorl.internal.register;
+package io.whorl.internal.lock;
 
-import static io.whorl.internal.register.LockOwnership.MAX_LEASE;
-import static io.whorl.internal.register.LockOwnership.MIN_LEASE;
+import static io.whorl.internal.lock.LockOwnership.MAX_LEASE;
+import static io.whorl.internal.lock.LockOwnership.MIN_LEASE;
 
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.CodecException;
 import io.whorl.api.DurationText;
 import io.whorl.api.Lock;
 import io.whorl.api.Locks;
-import io.whorl.internal.register.LockOwnership.ForeignValueException;
+import io.whorl.internal.lock.LockOwnership.ForeignValueException;
+import io.whorl.internal.register.RegisterOps;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
