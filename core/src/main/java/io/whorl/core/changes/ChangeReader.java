@@ -112,7 +112,8 @@ final class ChangeReader {
         }
         missing.entries().forEach(entry -> add(entry.key(), entry.record(), dotsToName(entry)));
         if (bugs.has(PlantedBug.DELIVERED_BEFORE_STORED)) {
-            addUnstoredWrite();
+            complete = PlantedUnstoredWrite.deliver(replica.repair().plantedWrite(), seen, query.position(), this::add)
+                    .orElse(complete);
         }
         long cursor = missing.more() ? contextCursor() : addOwnContexts(maxBytes);
         if (query.mode() == FollowMode.POLL && bytes > query.limitBytes(MAX_POLL_BYTES)) {
@@ -125,15 +126,6 @@ final class ChangeReader {
             return served(covered.build(), cursor, true, NO_KEY);
         }
         return served(complete, cursor, cursor < replica.repair().lastOwnContext(), NO_KEY);
-    }
-
-    /** Used only by a planted bug. */
-    private void addUnstoredWrite() {
-        PlantedUnstoredWrite write = replica.repair().plantedWrite();
-        if (write != null && !seen.contains(write.dot()) && !query.position().contains(write.dot())) {
-            add(write.key(), write.record());
-            complete = seen.add(write.dot());
-        }
     }
 
     private DotSet position() {

@@ -1,5 +1,7 @@
 package io.whorl.core.quorum;
 
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Slot;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ public final class SlotTally {
     private static final NodeId[] NO_NODES = {};
 
     private final SlotCover slots;
-    private final boolean countsNodeTwice;
+    private final PlantedBugs bugs;
     private int required;
 
     /** The nodes that were asked and are not writers. */
@@ -53,10 +55,10 @@ public final class SlotTally {
     private long overdue;
     private long acknowledged;
 
-    private SlotTally(int required, SlotCover slots, boolean countsNodeTwice) {
+    private SlotTally(int required, SlotCover slots, PlantedBugs bugs) {
         this.required = requirePositive(required);
         this.slots = slots;
-        this.countsNodeTwice = countsNodeTwice;
+        this.bugs = bugs;
     }
 
     /**
@@ -65,18 +67,17 @@ public final class SlotTally {
      * @throws IllegalArgumentException if {@code required} is less than 1
      */
     public static SlotTally of(int required, SlotCover slots) {
-        return new SlotTally(required, slots, false);
+        return new SlotTally(required, slots, PlantedBugs.NONE);
     }
 
     /**
      * Returns a tally in which no node has been asked yet.
      *
      * @param slots the slots, with at most 64 writers in total
-     * @param countsNodeTwice enables a planted bug: a node counts once for every slot that it covers
      * @throws IllegalArgumentException if {@code required} is less than 1
      */
-    public static SlotTally of(int required, List<Slot> slots, boolean countsNodeTwice) {
-        return new SlotTally(required, new SlotCover(slots), countsNodeTwice);
+    public static SlotTally of(int required, List<Slot> slots, PlantedBugs bugs) {
+        return new SlotTally(required, new SlotCover(slots), bugs);
     }
 
     private static int requirePositive(int required) {
@@ -415,7 +416,7 @@ public final class SlotTally {
     }
 
     private int filled(long nodes, int spare) {
-        if (countsNodeTwice && spare == 0) {
+        if (bugs.has(PlantedBug.NODE_COUNTED_TWICE) && spare == 0) {
             return slots.countCoveredSlots(covered(nodes));
         }
         return coverage == null

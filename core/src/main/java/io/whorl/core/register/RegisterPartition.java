@@ -63,6 +63,7 @@ final class RegisterPartition {
         if (slots != null && slots.slotsEpoch() == newer.slotsEpoch() && replica != null) {
             return;
         }
+        LOG.debug("Node {}: the registers of {} have the slots {}", context.self(), id, newer);
         slots = newer;
         writer.onSlotsChanged();
         cancelTakeover();
@@ -140,6 +141,7 @@ final class RegisterPartition {
     }
 
     private void onReadable() {
+        LOG.debug("Node {} can read the registers of {} again", context.self(), id);
         unreadableReason = null;
         if (replica == null) {
             reopen.run();
@@ -248,6 +250,7 @@ final class RegisterPartition {
                 salvage = null;
                 whenDurable(() -> {});
             });
+            LOG.debug("Node {} salvages the registers of {}, whose loss was accepted", context.self(), id);
             salvage.begin();
         }
     }
@@ -291,6 +294,7 @@ final class RegisterPartition {
             takeover = null;
             whenDurable(task);
         });
+        LOG.debug("Node {} copies the registers of {} without a majority", context.self(), id);
         takeover.begin();
     }
 

@@ -17,6 +17,8 @@ import io.whorl.core.store.StoredRegisters.StoredPromise;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This node's replica of a partition's registers, which is the acceptor of CASPaxos. It promises the highest term that
@@ -26,6 +28,8 @@ import java.util.Optional;
  * {@link #whenDurable}.
  */
 final class RegisterReplica {
+    private static final Logger LOG = LoggerFactory.getLogger(RegisterReplica.class);
+
     private static final int MAX_PAGE_ENTRIES = 500;
     private static final int MAX_PAGE_BYTES = 1 << 20;
 
@@ -79,12 +83,7 @@ final class RegisterReplica {
         PlantedBugs bugs = context.bugs();
         if (bugs.has(PlantedBug.TERM_FORGOTTEN)) {
 
-            replica.promise = new StoredPromise(
-                    replica.promise.since(),
-                    Term.NONE,
-                    replica.promise.swept(),
-                    replica.promise.high(),
-                    replica.promise.complete());
+            replica.promise = PlantedPromise.withoutTerm(replica.promise);
         }
         // The recovered data may not have been synced yet.
         replica.changes = 1;
@@ -132,7 +131,7 @@ final class RegisterReplica {
         if (promise.complete() != complete) {
             StoredPromise next =
                     new StoredPromise(promise.since(), promise.promised(), promise.swept(), promise.high(), complete);
-            stored.store(next, null, null);
+            stored.store(requireSuccessor(next), null, null);
             promise = next;
             changes++;
         }
@@ -244,7 +243,7 @@ final class RegisterReplica {
                 && RegisterRecord.same(current, request.record())) {
             StoredPromise next = new StoredPromise(
                     promise.since(), term, purgedVersion, Math.max(purgedVersion, promise.high()), promise.complete());
-            stored.forget(next, request.key());
+            stored.forget(requireSuccessor(next), request.key());
             promise = next;
             changes++;
         } else {
@@ -281,7 +280,7 @@ final class RegisterReplica {
         StoredPromise next =
                 new StoredPromise(promise.since(), term, purgedVersion, highestVersion, promise.complete());
         if (record != null || !next.equals(promise)) {
-            stored.store(next, key, record);
+            stored.store(requireSuccessor(next), key, record);
             promise = next;
             changes++;
         }
@@ -292,6 +291,26 @@ final class RegisterReplica {
         if (record != null) {
             ages.onStored(key, record, context.now());
         }
+    }
+
+    /** Stops the node rather than let an acceptor go back on its word, which could choose two values for one version. */
+    private StoredPromise requireSuccessor(StoredPromise next) {
+        if (next.promised().compareTo(promise.promised()) < 0
+                || next.swept() < promise.swept()
+                || next.high() < promise.high()) {
+            throw new IllegalStateException(
+                    "the registers of " + id + " cannot go back from " + promise + " to " + next);
+        }
+        if (LOG.isDebugEnabled()
+                && (!next.promised().equals(promise.promised()) || next.complete() != promise.complete())) {
+            LOG.debug(
+                    "Node {}: the replica of the registers of {} goes from {} to {}",
+                    context.self(),
+                    id,
+                    promise,
+                    next);
+        }
+        return next;
     }
 
     private RegisterReplicaResponse listPage(RegisterReplicaRequest request, RegisterReplicaStatus verdict) {

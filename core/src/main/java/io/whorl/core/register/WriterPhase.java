@@ -8,6 +8,8 @@ package io.whorl.core.register;
  *   │          │
  *   └──────────┴───────► BACKING_OFF             every other phase can return to IDLE
  * </pre>
+ *
+ * <p>A superseded writer returns to IDLE, and then backs off.
  */
 enum WriterPhase {
     /** The node has no term. The next operation begins one. */

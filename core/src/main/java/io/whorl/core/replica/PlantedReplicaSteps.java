@@ -1,6 +1,7 @@
 package io.whorl.core.replica;
 
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
@@ -15,9 +16,12 @@ final class PlantedReplicaSteps {
     private final Map<ByteKey, Record> lastRead = new TreeMap<>();
 
     /** {@link PlantedBug#FILL_OF_ANOTHER_INSTANT}: returns the record that the previous read of the key found. */
-    Record previouslyRead(byte[] key, Record current) {
+    RecordExcerpt excerptOfAnotherInstant(ReplicaStore store, byte[] key, boolean withValues) {
+        Record current = store.records().get(key);
         Record previous = lastRead.put(new ByteKey(key), current);
-        return previous == null ? current : previous;
+        Record record = previous == null ? current : previous;
+        return new RecordExcerpt(
+                withValues ? record : record.withheld(), store.seen().bases());
     }
 
     /** {@link PlantedBug#NEWEST_SWEPT_ALONE}: keeps the older siblings of an expired value. */

@@ -320,7 +320,7 @@ public final class Replica implements SyncScheduler.Participant {
     /** As {@link #excerpt(byte[])}. The record's values are withheld unless {@code withValues} is true. */
     public RecordExcerpt excerpt(byte[] key, boolean withValues) {
         if (bugs.has(PlantedBug.FILL_OF_ANOTHER_INSTANT)) {
-            return excerptOfAnotherInstant(key, withValues);
+            return steps.callForRequest(() -> plantedSteps.excerptOfAnotherInstant(store, key, withValues));
         }
         return steps.callForRequest(() -> {
             Record record = store.records().get(key, withValues);
@@ -329,14 +329,6 @@ public final class Replica implements SyncScheduler.Participant {
                 bases = DotSet.empty();
             }
             return new RecordExcerpt(record, bases);
-        });
-    }
-
-    private RecordExcerpt excerptOfAnotherInstant(byte[] key, boolean withValues) {
-        return steps.callForRequest(() -> {
-            Record record = plantedSteps.previouslyRead(key, store.records().get(key));
-            return new RecordExcerpt(
-                    withValues ? record : record.withheld(), store.seen().bases());
         });
     }
 

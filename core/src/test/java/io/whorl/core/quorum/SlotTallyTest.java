@@ -3,6 +3,8 @@ package io.whorl.core.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.Slot;
 import java.util.ArrayList;
@@ -26,7 +28,7 @@ class SlotTallyTest {
             SplittableRandom random = new SplittableRandom(seed);
             List<NodeId> slots = nodes(1, random.nextInt(1, 5));
             int required = random.nextInt(1, 6);
-            SlotTally tally = SlotTally.of(required, stableSlots(slots), false);
+            SlotTally tally = SlotTally.of(required, stableSlots(slots), PlantedBugs.NONE);
             Map<NodeId, List<NodeId>> asked = new TreeMap<>();
             Map<NodeId, String> states = new TreeMap<>();
             for (int step = 0; step < 16; step++) {
@@ -88,8 +90,9 @@ class SlotTallyTest {
             int required = random.nextInt(1, 4);
             SlotTally fast = SlotTally.of(required, new SlotCover(slots));
             NodeId other = new NodeId(100);
-            SlotTally general =
-                    SlotTally.of(required, slots, false).ask(other, List.of()).fail(other);
+            SlotTally general = SlotTally.of(required, slots, PlantedBugs.NONE)
+                    .ask(other, List.of())
+                    .fail(other);
             BruteForceSlotTally brute = new BruteForceSlotTally(slots);
             for (int step = 0; step < 12 && !writers.isEmpty(); step++) {
                 NodeId node = writers.get(random.nextInt(writers.size()));
@@ -171,7 +174,7 @@ class SlotTallyTest {
             List<NodeId> writers =
                     slots.stream().flatMap(slot -> slot.writers().stream()).toList();
             int required = random.nextInt(1, 4);
-            SlotTally tally = SlotTally.of(required, slots, false);
+            SlotTally tally = SlotTally.of(required, slots, PlantedBugs.NONE);
             BruteForceSlotTally brute = new BruteForceSlotTally(slots);
             int steps = random.nextInt(1, 16);
             for (int step = 0; step < steps; step++) {
@@ -241,7 +244,7 @@ class SlotTallyTest {
     /** Returns a tally in which some nodes were asked and some of those have failed. Equal seeds give equal tallies. */
     private static SlotTally randomTally(List<NodeId> slots, long seed) {
         SplittableRandom random = new SplittableRandom(seed);
-        SlotTally tally = SlotTally.of(1, stableSlots(slots), false);
+        SlotTally tally = SlotTally.of(1, stableSlots(slots), PlantedBugs.NONE);
         for (NodeId node : nodes(1, 6)) {
             if (random.nextBoolean()) {
                 tally.ask(node, randomSubset(slots, random));
@@ -255,7 +258,7 @@ class SlotTallyTest {
 
     /** Returns a tally in which every writer was asked for itself. */
     private static SlotTally asked(int required, List<Slot> slots) {
-        SlotTally tally = SlotTally.of(required, slots, false);
+        SlotTally tally = SlotTally.of(required, slots, PlantedBugs.NONE);
         slots.forEach(slot -> slot.writers().forEach(writer -> tally.ask(writer, writer)));
         return tally;
     }
@@ -327,8 +330,9 @@ class SlotTallyTest {
     void a_node_that_stores_hints_for_all_slots_counts_once() {
         List<NodeId> slots = nodes(1, 3);
         NodeId fallback = new NodeId(9);
-        SlotTally tally =
-                SlotTally.of(2, stableSlots(slots), false).ask(fallback, slots).acknowledge(fallback);
+        SlotTally tally = SlotTally.of(2, stableSlots(slots), PlantedBugs.NONE)
+                .ask(fallback, slots)
+                .acknowledge(fallback);
         assertThat(tally.acknowledged()).isEqualTo(1);
         assertThat(tally.verdict(0)).isEqualTo(QuorumVerdict.IMPOSSIBLE);
         assertThat(tally.verdict(1)).isEqualTo(QuorumVerdict.WAITING);
@@ -336,7 +340,7 @@ class SlotTallyTest {
         tally.ask(other, tally.lackingWriter().stream().toList()).acknowledge(other);
         assertThat(tally.verdict(0)).isEqualTo(QuorumVerdict.SATISFIED);
         assertThat(tally.reliesOnFallbacks()).isTrue();
-        assertThat(SlotTally.of(2, stableSlots(slots), true)
+        assertThat(SlotTally.of(2, stableSlots(slots), PlantedBugs.of(PlantedBug.NODE_COUNTED_TWICE))
                         .ask(fallback, slots)
                         .acknowledge(fallback)
                         .verdict(0))
@@ -348,7 +352,7 @@ class SlotTallyTest {
         List<NodeId> slots = nodes(1, 3);
         NodeId owner = slots.get(0);
         NodeId fallback = new NodeId(9);
-        SlotTally tally = SlotTally.of(2, stableSlots(slots), false)
+        SlotTally tally = SlotTally.of(2, stableSlots(slots), PlantedBugs.NONE)
                 .ask(owner, List.of(owner))
                 .overdue(owner)
                 .ask(fallback, List.of(owner))
@@ -362,7 +366,7 @@ class SlotTallyTest {
     @Test
     void a_node_that_was_not_asked_or_has_failed_cannot_acknowledge() {
         List<NodeId> slots = nodes(1, 2);
-        SlotTally tally = SlotTally.of(1, stableSlots(slots), false)
+        SlotTally tally = SlotTally.of(1, stableSlots(slots), PlantedBugs.NONE)
                 .ask(slots.get(0), slots)
                 .fail(slots.get(0));
         tally.acknowledge(slots.get(0)).acknowledge(slots.get(1));
@@ -390,7 +394,7 @@ class SlotTallyTest {
 
     @Test
     void rejects_more_than_64_nodes() {
-        SlotTally tally = SlotTally.of(1, stableSlots(nodes(1, 3)), false);
+        SlotTally tally = SlotTally.of(1, stableSlots(nodes(1, 3)), PlantedBugs.NONE);
         for (NodeId node : nodes(4, 64)) {
             tally.ask(node, List.of());
         }
@@ -403,7 +407,7 @@ class SlotTallyTest {
 
     @Test
     void rejects_a_quorum_of_zero() {
-        assertThatThrownBy(() -> SlotTally.of(0, stableSlots(nodes(1, 1)), false))
+        assertThatThrownBy(() -> SlotTally.of(0, stableSlots(nodes(1, 1)), PlantedBugs.NONE))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("quorum must be at least 1");
     }

@@ -3,6 +3,7 @@ package io.whorl.core.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterId;
@@ -40,7 +41,7 @@ class ZoneRequirementTest {
     }
 
     private static SlotTally asked(ReplicaSlots slots) {
-        SlotTally tally = SlotTally.of(2, slots.slots(), false);
+        SlotTally tally = SlotTally.of(2, slots.slots(), PlantedBugs.NONE);
         for (NodeId writer : slots.writers()) {
             tally.ask(writer, List.of(writer));
         }

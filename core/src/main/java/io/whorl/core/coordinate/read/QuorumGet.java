@@ -36,7 +36,6 @@ import io.whorl.core.version.Dot;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -266,21 +265,13 @@ public final class QuorumGet<T> implements InFlightRequest, RequestCompletion.De
             replicaNodes = slots.writers();
         }
         if (bugs.has(PlantedBug.LOCAL_READ_IGNORES_MOVE)) {
-            replicaNodes = params.isLocal() ? ownersAfterMove() : replicaNodes;
+            replicaNodes = params.isLocal() ? PlantedReaders.ownersAfterMove(slots) : replicaNodes;
         }
         candidates = new ArrayList<>(replicaNodes.size() + keySlots.fallbacks().size());
         addCandidates(replicaNodes);
         if (!params.strict()) {
             addCandidates(FallbackOrder.of(shard, keySlots));
         }
-    }
-
-    private List<NodeId> ownersAfterMove() {
-        return slots.slots().stream()
-                .filter(slot -> !slot.writers().isEmpty())
-                .map(slot -> slot.writers().get(slot.writers().size() - 1))
-                .sorted(Comparator.comparing(slots::isReader))
-                .toList();
     }
 
     private void addCandidates(List<NodeId> nodes) {

@@ -1,6 +1,7 @@
 package io.whorl.core.coordinate.write;
 
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.quorum.SlotTally;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
@@ -16,7 +17,7 @@ final class PlantedQuorums {
         return SlotTally.of(
                 required,
                 slots.slots().stream().map(PlantedQuorums::withoutIncomingOwner).toList(),
-                false);
+                PlantedBugs.NONE);
     }
 
     private static Slot withoutIncomingOwner(Slot slot) {

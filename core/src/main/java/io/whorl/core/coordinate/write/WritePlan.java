@@ -109,7 +109,7 @@ final class WritePlan {
             return PlantedQuorums.withoutIncomingOwners(required, keySlots.slots());
         }
         if (bugs.has(PlantedBug.NODE_COUNTED_TWICE)) {
-            return SlotTally.of(required, keySlots.slots().slots(), true);
+            return SlotTally.of(required, keySlots.slots().slots(), bugs);
         }
         if (bugs.has(PlantedBug.REMOTE_COUNTS_AS_LOCAL)) {
             return SlotTally.of(
