@@ -22,6 +22,9 @@ import java.util.stream.Collectors;
  * @param members the statuses of the members that have responded
  */
 record ClusterSummary(List<NodeStatus> members) {
+    /** A member's lag includes the writes of the last seconds, so that of a healthy zone is shown only if it is large. */
+    private static final long MAX_UNCONFIRMED_WRITES = 10_000;
+
     /** All that is known about the levels of a member that does not report them. */
     private static final String UNREPORTED_LEVEL = ClusterLevel.CHANGES + " or lower";
 
@@ -61,12 +64,13 @@ record ClusterSummary(List<NodeStatus> members) {
                 .mapToLong(view -> view.ahead().events())
                 .max()
                 .orElse(0);
+        boolean isHealthy = !zone.away() && zone.cutFrom().isEmpty() && zone.responding() == ids.size();
         return ZoneHealth.describe(zone.name())
                 + (zone.away() ? " is away" : ": " + zone.responding() + " of " + ids.size() + " members respond")
                 + zone.cutFrom().stream()
                         .map(other -> "; cut off from " + ZoneHealth.describe(other))
                         .collect(Collectors.joining())
-                + (missingWrites == 0
+                + (missingWrites <= (isHealthy ? MAX_UNCONFIRMED_WRITES : 0)
                         ? ""
                         : "; a member may lack " + CountedNoun.of(missingWrites, "write")
                                 + " of a node in another zone");
