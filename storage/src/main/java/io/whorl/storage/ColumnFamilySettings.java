@@ -2,6 +2,8 @@ package io.whorl.storage;
 
 import io.whorl.core.spi.Space;
 import io.whorl.storage.TieringPolicy.LevelZeroCapacity;
+import io.whorl.storage.directory.DiskBudget;
+import io.whorl.storage.files.TableCompatibility;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;

@@ -4,6 +4,7 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.storage.directory.BackgroundCheck;
 import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DirectoryLossSignal;
+import io.whorl.storage.files.FlippedBit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.version.ByteReader;
+import io.whorl.storage.files.JournalPage;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -89,7 +90,7 @@ final class DotJournal {
         try (RocksIterator pages = rocks.db().newIterator(rocks.journal())) {
             for (pages.seekToFirst(); pages.isValid(); pages.next()) {
                 JournalPage page = new JournalPage(new ByteReader(pages.key()).i64(), pages.value());
-                page.replay(index);
+                page.replay(index::put, index::remove);
                 start = enabled ? start : page.position();
                 end.set(page.position() + page.bytes().length + PAGE_OVERHEAD_BYTES);
                 enabled = true;
@@ -197,7 +198,7 @@ final class DotJournal {
     /** Indexes the pending pages by position, which is the order in which recovery would replay them. */
     private void indexPendingPages() {
         pendingPages.sort(Comparator.comparingLong(JournalPage::position));
-        pendingPages.forEach(page -> page.replay(index));
+        pendingPages.forEach(page -> page.replay(index::put, index::remove));
         pendingPages.clear();
     }
 

@@ -2,6 +2,7 @@ package io.whorl.storage;
 
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
+import io.whorl.storage.directory.DiskBudget;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;

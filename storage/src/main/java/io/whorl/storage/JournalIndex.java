@@ -3,6 +3,7 @@ package io.whorl.storage;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.storage.files.JournalPage;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

@@ -8,6 +8,7 @@ import io.whorl.storage.PurgeSchedule.PurgeSample;
 import io.whorl.storage.directory.BackgroundCheck;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLossSignal;
+import io.whorl.storage.files.TableCompatibility;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A background thread therefore flushes the memtables and runs a full compaction some time after a change
  * ({@link PurgeSchedule}), in slices ({@link PurgePass}). RocksDB divides each slice into
- * steps that fit into the reserve ({@link DiskBudget}).
+ * steps that fit into the reserve ({@code DiskBudget}).
  *
  * <p>Deleting the files that lie within a dropped range would be faster than a compaction. But RocksDB deletes such files
  * whatever their age, so it would also delete a replica that has been copied to the node again.

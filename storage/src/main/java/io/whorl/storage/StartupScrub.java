@@ -1,6 +1,8 @@
 package io.whorl.storage;
 
 import io.whorl.storage.directory.DamageMarker;
+import io.whorl.storage.files.FlippedBit;
+import io.whorl.storage.files.TableFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;

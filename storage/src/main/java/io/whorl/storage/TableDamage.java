@@ -1,6 +1,8 @@
 package io.whorl.storage;
 
 import io.whorl.core.spi.Space;
+import io.whorl.storage.files.FlippedBit;
+import io.whorl.storage.files.TableFile;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;

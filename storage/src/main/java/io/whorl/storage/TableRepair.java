@@ -6,8 +6,10 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch.PutEntry;
 import io.whorl.core.store.StoredReplicas;
 import io.whorl.core.store.layout.ReplicaKeys;
-import io.whorl.storage.TableFile.KeySpan;
 import io.whorl.storage.directory.SyncedFiles;
+import io.whorl.storage.files.DatabaseFile;
+import io.whorl.storage.files.TableFile;
+import io.whorl.storage.files.TableFile.KeySpan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +38,6 @@ import org.slf4j.LoggerFactory;
  */
 final class TableRepair implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TableRepair.class);
-    static final String COPY_NAME = "REPAIR-COPY";
     private static final byte[] NO_BYTES = {};
 
     private final RocksHandles rocks;
@@ -51,12 +52,12 @@ final class TableRepair implements AutoCloseable {
         this.table = table;
         this.space = space;
         this.file = rocks.pathOf(table);
-        this.copy = file.resolveSibling(COPY_NAME);
+        this.copy = file.resolveSibling(DatabaseFile.REPAIR_COPY);
     }
 
     /** Deletes the copy that a crash has left. It takes the space that the next repair needs, and is never purged. */
     static void deleteCopy(Path database) throws IOException {
-        Files.deleteIfExists(database.resolve(COPY_NAME));
+        Files.deleteIfExists(database.resolve(DatabaseFile.REPAIR_COPY));
     }
 
     /** Makes the copy, while the database is in use. Returns false if the file is not damaged. */

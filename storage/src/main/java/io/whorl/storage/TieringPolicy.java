@@ -1,5 +1,6 @@
 package io.whorl.storage;
 
+import io.whorl.storage.directory.DiskBudget;
 import java.time.Duration;
 import java.util.List;
 

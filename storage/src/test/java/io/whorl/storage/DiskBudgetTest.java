@@ -2,6 +2,7 @@ package io.whorl.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.storage.directory.DiskBudget;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

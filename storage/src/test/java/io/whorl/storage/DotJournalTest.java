@@ -9,6 +9,7 @@ import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.storage.directory.DataDirectory;
+import io.whorl.storage.files.JournalPage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

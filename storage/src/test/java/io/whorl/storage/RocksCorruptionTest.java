@@ -10,6 +10,7 @@ import io.whorl.core.spi.StorageEngine.PreviousShutdown;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.storage.files.DatabaseFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

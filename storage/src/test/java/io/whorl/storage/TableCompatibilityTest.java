@@ -9,6 +9,7 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.storage.files.TableCompatibility;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

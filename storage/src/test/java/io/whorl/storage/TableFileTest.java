@@ -2,6 +2,7 @@ package io.whorl.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.storage.files.TableFile;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.util.SplittableRandom;

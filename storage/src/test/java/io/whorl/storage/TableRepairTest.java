@@ -13,6 +13,7 @@ import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.storage.directory.DirectoryLossSignal;
+import io.whorl.storage.files.TableFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.core.spi.Space;
 import io.whorl.storage.TieringPolicy.LevelZeroCapacity;
 import io.whorl.storage.directory.DirectoryLossSignal;
+import io.whorl.storage.directory.DiskBudget;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -28,6 +28,8 @@ class InternalPackagesTest {
             List.of(""),
             List.of("host"),
             List.of("request"),
+            List.of("feed"),
+            List.of("view"),
             List.of("changes"),
             List.of("nearcache"),
             List.of("bucket"),

@@ -49,7 +49,7 @@ final class BackupPlanner {
         this.cluster = cluster;
         this.selectedBuckets = selectedBuckets;
         this.directory = directory;
-        this.ids = RequestRetrier.retry(cluster::bucketIds);
+        this.ids = RequestRetrier.retry(cluster, cluster::bucketIds);
     }
 
     /** Fails if the directory, the selected buckets or the client's rights rule out the backup. Writes nothing. */
@@ -161,7 +161,8 @@ final class BackupPlanner {
 
     boolean wasDropped(String bucket) {
         String id = ids.get(bucket);
-        return id != null && !id.equals(RequestRetrier.retry(cluster::bucketIds).get(bucket));
+        return id != null
+                && !id.equals(RequestRetrier.retry(cluster, cluster::bucketIds).get(bucket));
     }
 
     private static List<String> names(BackupManifest manifest) {
@@ -241,7 +242,7 @@ final class BackupPlanner {
     }
 
     private SortedMap<String, BucketOptions> findSavableBuckets() {
-        SortedMap<String, BucketOptions> buckets = new TreeMap<>(RequestRetrier.retry(cluster::buckets));
+        SortedMap<String, BucketOptions> buckets = new TreeMap<>(RequestRetrier.retry(cluster, cluster::buckets));
         buckets.keySet().removeIf(CheckpointStore::isLedger);
         List<String> unreadable = selectedBuckets.orElseGet(() -> List.copyOf(buckets.keySet())).stream()
                 .filter(name -> buckets.containsKey(name) && buckets.get(name).linearizable())
@@ -267,7 +268,7 @@ final class BackupPlanner {
      * still contain the lost keys.
      */
     void recordLostData(BackupManifest plan) throws IOException {
-        List<DataLoss> losses = RequestRetrier.retry(this::reportedLosses).stream()
+        List<DataLoss> losses = RequestRetrier.retry(cluster, this::reportedLosses).stream()
                 .filter(loss -> !loss.registers()) // those are read from a majority, or the backup fails
                 .filter(loss -> names(plan).contains(loss.bucket()))
                 .toList();

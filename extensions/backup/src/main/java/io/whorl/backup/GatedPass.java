@@ -93,7 +93,7 @@ final class GatedPass {
         }
         RegistersHandle<?, ?> access = anyRegisters;
         Optional<TransactionGate> gate =
-                access == null ? Optional.empty() : RequestRetrier.retry(() -> TransactionGate.find(access));
+                access == null ? Optional.empty() : RequestRetrier.retry(cluster, () -> TransactionGate.find(access));
         return gate.isEmpty() || runBehind(gate.get()) && (!savesAllBuckets || hasAllRegisterBuckets());
     }
 
@@ -128,7 +128,7 @@ final class GatedPass {
     private boolean close(TransactionGate gate) {
         Platform platform = Platform.of(cluster);
         long deadline = platform.nanoTime() + MAX_GATE_WAIT.toNanos();
-        while (!RequestRetrier.retry(gate::tryClose)) {
+        while (!RequestRetrier.retry(cluster, gate::tryClose)) {
             if (platform.nanoTime() - deadline >= 0) {
                 return false;
             }
@@ -239,7 +239,7 @@ final class GatedPass {
 
     /** A transaction may have written to a bucket that was created after the backup had chosen its buckets. */
     private boolean hasAllRegisterBuckets() {
-        SortedMap<String, BucketOptions> missing = new TreeMap<>(RequestRetrier.retry(cluster::buckets));
+        SortedMap<String, BucketOptions> missing = new TreeMap<>(RequestRetrier.retry(cluster, cluster::buckets));
         missing.values().removeIf(options -> !options.linearizable());
         buckets.forEach(bucket -> missing.remove(bucket.name()));
         return missing.isEmpty()

@@ -269,7 +269,7 @@ public final class Import {
     }
 
     static BucketOptions bucketOptions(BucketOperations cluster, String bucket) {
-        SortedMap<String, BucketOptions> buckets = RequestRetrier.retry(cluster::buckets);
+        SortedMap<String, BucketOptions> buckets = RequestRetrier.retry(cluster, cluster::buckets);
         BucketOptions options = buckets.get(bucket);
         if (options == null) {
             throw new BackupException("the cluster has no bucket '" + bucket + "'; it has "

@@ -315,7 +315,7 @@ public final class Restore {
     private void prepareResume(RestoreLog log, BucketOperations cluster, List<BackupManifest.SavedBucket> buckets)
             throws IOException {
         log.load();
-        Map<String, String> ids = RequestRetrier.retry(cluster::bucketIds);
+        Map<String, String> ids = RequestRetrier.retry(cluster, cluster::bucketIds);
         long done = 0;
         long parts = 0;
         for (BackupManifest.SavedBucket saved : buckets) {
@@ -350,7 +350,7 @@ public final class Restore {
 
     /** Checks all existing buckets before it creates the missing ones, so that a mismatch changes nothing. */
     private void createMissingBuckets(BucketOperations cluster, List<BackupManifest.SavedBucket> buckets) {
-        Map<String, BucketOptions> existing = RequestRetrier.retry(cluster::buckets);
+        Map<String, BucketOptions> existing = RequestRetrier.retry(cluster, cluster::buckets);
         List<BackupManifest.SavedBucket> missing = new ArrayList<>();
         for (BackupManifest.SavedBucket saved : buckets) {
             String name = targetName.orElse(saved.name());
@@ -363,7 +363,7 @@ public final class Restore {
         for (BackupManifest.SavedBucket saved : missing) {
             String name = targetName.orElse(saved.name());
             try {
-                RequestRetrier.retry(() -> {
+                RequestRetrier.retry(cluster, () -> {
                     cluster.createBucket(name, saved.options());
                     return saved;
                 });
@@ -374,7 +374,7 @@ public final class Restore {
     }
 
     private static BucketOptions currentOptions(BucketOperations cluster, String name) {
-        BucketOptions options = RequestRetrier.retry(cluster::buckets).get(name);
+        BucketOptions options = RequestRetrier.retry(cluster, cluster::buckets).get(name);
         if (options == null) {
             throw new BackupException("bucket '" + name + "' was dropped during the restore; repeat the restore");
         }
@@ -419,7 +419,8 @@ public final class Restore {
         BucketWriter target = options.linearizable()
                 ? new RegisterWriter(cluster, name, keepsExisting)
                 : BucketWriter.synced(cluster, name, options, keepsExisting);
-        RestoreLog.RestoreDestination destination = destination(saved, RequestRetrier.retry(cluster::bucketIds));
+        RestoreLog.RestoreDestination destination =
+                destination(saved, RequestRetrier.retry(cluster, cluster::bucketIds));
         AtomicInteger done = new AtomicInteger();
         List<Callable<Void>> tasks = new ArrayList<>();
         saved.files()

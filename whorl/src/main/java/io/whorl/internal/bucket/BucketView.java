@@ -24,7 +24,7 @@ import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.Sibling;
-import io.whorl.internal.changes.FollowedBucket;
+import io.whorl.internal.feed.FollowedBucket;
 import io.whorl.internal.nearcache.CachedAccess;
 import io.whorl.internal.nearcache.NearCaches;
 import io.whorl.internal.request.Encoding;

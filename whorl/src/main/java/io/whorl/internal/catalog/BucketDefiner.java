@@ -69,13 +69,14 @@ public final class BucketDefiner {
                 createOrChange(state);
                 return;
             } catch (BucketMismatchException | ChangeRefusedException | OverloadedException | NodeClosedException e) {
+                // Only rejections are repeated. The caller learns of a timeout or a missing quorum at once.
                 if (requests.isClosed()) {
                     throw e;
                 }
                 pause();
                 ClusterState before = state;
                 state = readState();
-                boolean mayRetry = platform.nanoTime() - lastRetry < 0 && isTransient(e, before, state);
+                boolean mayRetry = platform.nanoTime() - lastRetry < 0 && isWorthRetrying(e, before, state);
                 if (!mayRetry && !isDefinedIn(state)) {
                     throw e;
                 }
@@ -121,7 +122,7 @@ public final class BucketDefiner {
      * change is worth a retry only if the bucket was changed or dropped meanwhile, or if an earlier change of its
      * replicas was still moving data.
      */
-    private boolean isTransient(WhorlException failure, ClusterState before, ClusterState after) {
+    private boolean isWorthRetrying(WhorlException failure, ClusterState before, ClusterState after) {
         return !(failure instanceof ChangeRefusedException)
                 || !before.bucket(name).equals(after.bucket(name))
                 || isResizing(before)

@@ -5,6 +5,7 @@ import io.whorl.core.changes.KeyChange;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.feed.FeedCharge;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -8,6 +8,7 @@ import io.whorl.core.changes.KeyChange;
 import io.whorl.core.changes.ListingCause;
 import io.whorl.core.message.Failure;
 import io.whorl.core.version.DotSet;
+import io.whorl.internal.feed.FollowedBucket;
 import io.whorl.internal.platform.Platform;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

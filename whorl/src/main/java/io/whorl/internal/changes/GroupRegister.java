@@ -12,6 +12,7 @@ import io.whorl.core.register.RegisterResult;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.version.MalformedBytesException;
+import io.whorl.internal.feed.FollowedBucket;
 import io.whorl.internal.request.ChangeReservation;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.WatchedCallback;

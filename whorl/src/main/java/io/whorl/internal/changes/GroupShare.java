@@ -11,6 +11,7 @@ import io.whorl.core.register.LockLease;
 import io.whorl.core.version.ByteKey;
 import io.whorl.internal.changes.GroupState.PartitionSpan;
 import io.whorl.internal.changes.GroupState.Redelivery;
+import io.whorl.internal.feed.FollowedBucket;
 import io.whorl.internal.platform.Platform;
 import java.util.HashSet;
 import java.util.List;

@@ -22,6 +22,8 @@ import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.internal.changes.FailedChanges.FailedChange;
+import io.whorl.internal.feed.ChangeFeed;
+import io.whorl.internal.feed.FollowedBucket;
 import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.ArrayList;

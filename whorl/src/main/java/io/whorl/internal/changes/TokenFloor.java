@@ -7,6 +7,7 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
+import io.whorl.internal.feed.FollowedBucket;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,8 @@
 /**
- * Change streams in the host. {@link io.whorl.internal.changes.ChangeFeed} runs core's follower on a thread of its own,
- * on a node or in a client. {@link io.whorl.internal.changes.ChangesHandle} implements the public interface on top.
- * A feed has one of three listeners: {@code KeyEventStream} for a subscription, {@code LiveView} for a view, and
- * {@code CacheInvalidator} for the near caches of a bucket.
+ * Delivers changes to an application's handler. Entry class: {@link io.whorl.internal.changes.ChangesHandle}. A subscription is
+ * one {@code KeyEventStream}. The consumers of a group each run such a stream on their share of the partitions, which
+ * {@code GroupProtocol} assigns.
  *
- * <p>Invariant: the application's code runs only on its callers' threads, on the feed's thread, or on the thread of a
- * view's subscription. No lane and no other feed ever waits for those.
+ * <p>Invariant: a handler runs only on the thread of its feed.
  */
 package io.whorl.internal.changes;

@@ -37,6 +37,7 @@ import io.whorl.internal.lock.LocalLocks;
 import io.whorl.internal.platform.OnPlatform;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.CallbackExecutor;
+import io.whorl.internal.request.DispatcherOwner;
 import io.whorl.internal.request.InFlightCounter;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.transport.TransportOptions;
@@ -59,7 +60,7 @@ import org.slf4j.LoggerFactory;
  * Implements {@link WhorlClient} with the same handles as a node has, on top of a gateway that forwards requests to
  * members.
  */
-public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDirectory {
+public final class ConnectedClient implements WhorlClient, OnPlatform, DispatcherOwner, IndexDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectedClient.class);
     private static final long DRAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long CONNECT_ALL_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -214,6 +215,11 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, IndexDire
                 .map(reason -> "could not connect to " + cluster + attempt + ": " + reason)
                 .orElse("no member of " + cluster + " responded" + attempt
                         + ". Check that they are running and can be reached from here");
+    }
+
+    @Override
+    public RequestDispatcher requests() {
+        return requests;
     }
 
     @Override

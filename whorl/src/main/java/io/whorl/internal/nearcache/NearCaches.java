@@ -1,7 +1,7 @@
 package io.whorl.internal.nearcache;
 
 import io.whorl.core.meter.MemoryAccount;
-import io.whorl.internal.changes.FollowedBucket;
+import io.whorl.internal.feed.FollowedBucket;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 

@@ -55,6 +55,7 @@ import io.whorl.internal.lock.LocalLocks;
 import io.whorl.internal.platform.OnPlatform;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.CallbackExecutor;
+import io.whorl.internal.request.DispatcherOwner;
 import io.whorl.internal.request.InFlightCounter;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.status.MetricsCollector;
@@ -79,7 +80,8 @@ import java.util.function.Supplier;
  * A running node. Wires the protocol's {@link Node} to its environment, and passes each call of the API to the component
  * that serves it.
  */
-public final class EmbeddedNode extends ClusterOperationsDelegate implements OnPlatform, IndexDirectory {
+public final class EmbeddedNode extends ClusterOperationsDelegate
+        implements OnPlatform, DispatcherOwner, IndexDirectory {
     private final Config config;
     private final Platform platform;
     private final Address address;
@@ -441,6 +443,11 @@ public final class EmbeddedNode extends ClusterOperationsDelegate implements OnP
         requests.crash();
         disconnect.run();
         supervisor.stop(new StopReason(StopReason.Kind.FAILED, "crashed by a test", Optional.empty()));
+    }
+
+    @Override
+    public RequestDispatcher requests() {
+        return requests;
     }
 
     @Override

@@ -7,8 +7,10 @@ import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterPage.ScannedRegister;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.internal.request.BulkSender;
+import io.whorl.internal.request.DispatcherOwner;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.Op;
+import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.scan.RawPage;
 import io.whorl.internal.scan.ScanHandle;
 import io.whorl.internal.scan.ScanPosition;
@@ -19,7 +21,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Reads the registers of a bucket together with their expiry, for backups and the command line. */
-public final class RawRegisters {
+public final class RawRegisters implements DispatcherOwner {
     /** Checks the size of a key that a user has given. */
     private static final Encoding<byte[], byte[]> KEYS = new Encoding<>(Codec.bytes(), Codec.bytes(), 0);
 
@@ -27,6 +29,11 @@ public final class RawRegisters {
 
     public RawRegisters(RegistersHandle<?, ?> registers) {
         this.ops = registers.ops();
+    }
+
+    @Override
+    public RequestDispatcher requests() {
+        return ops.requests();
     }
 
     /** Returns the number of partitions. */

@@ -7,7 +7,7 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.core.meter.MemoryAccount;
 import io.whorl.internal.changes.ChangesHandle;
-import io.whorl.internal.changes.FollowedBucket;
+import io.whorl.internal.feed.FollowedBucket;
 import io.whorl.internal.nearcache.NearCache.SharedValue;
 import java.time.Duration;
 import java.util.Optional;

@@ -33,10 +33,13 @@ public final class BucketReader {
         ReadOptions readOptions = overlappingWrites(options);
         return RawBucket.withStoredKeys(cluster, name, options)
                 .open(
-                        values ->
-                                sources(values.with(readOptions).scanVersions(), throttle, BucketReader::fromVersions),
+                        values -> sources(
+                                cluster, values.with(readOptions).scanVersions(), throttle, BucketReader::fromVersions),
                         counters -> sources(
-                                counters.with(readOptions).scanVersions(), throttle, BucketReader::fromCounter));
+                                cluster,
+                                counters.with(readOptions).scanVersions(),
+                                throttle,
+                                BucketReader::fromCounter));
     }
 
     static ReadOptions overlappingWrites(BucketOptions options) {
@@ -44,9 +47,12 @@ public final class BucketReader {
     }
 
     private static <V> List<EntrySource> sources(
-            Scan<ByteBuffer, V> scan, ScanThrottle throttle, Function<Map.Entry<ByteBuffer, V>, BackupEntry> toEntry) {
+            BucketOperations cluster,
+            Scan<ByteBuffer, V> scan,
+            ScanThrottle throttle,
+            Function<Map.Entry<ByteBuffer, V>, BackupEntry> toEntry) {
         return scan.split(MAX_PARTS).stream()
-                .map(part -> source(part, throttle, toEntry))
+                .map(part -> source(cluster, part, throttle, toEntry))
                 .toList();
     }
 
@@ -54,16 +60,19 @@ public final class BucketReader {
     public static void requireReadable(BucketOperations cluster, String name, BucketOptions options) {
         Scan<ByteBuffer, ?> scan =
                 RawBucket.withStoredKeys(cluster, name, options).open(Bucket::scanVersions, Counters::scanVersions);
-        RequestRetrier.retry(scan.split(MAX_PARTS).get(0).limit(1)::page);
+        RequestRetrier.retry(cluster, scan.split(MAX_PARTS).get(0).limit(1)::page);
     }
 
     static <V> EntrySource source(
-            Scan<ByteBuffer, V> part, ScanThrottle throttle, Function<Map.Entry<ByteBuffer, V>, BackupEntry> toEntry) {
+            BucketOperations cluster,
+            Scan<ByteBuffer, V> part,
+            ScanThrottle throttle,
+            Function<Map.Entry<ByteBuffer, V>, BackupEntry> toEntry) {
         return entries -> {
             Scan<ByteBuffer, V> remaining = part;
             while (true) {
                 long startNanos = System.nanoTime();
-                Page<ByteBuffer, V> page = RequestRetrier.retry(remaining::page);
+                Page<ByteBuffer, V> page = RequestRetrier.retry(cluster, remaining::page);
                 page.entries().forEach(entry -> entries.accept(toEntry.apply(entry)));
                 LockSupport.parkNanos(throttle.pauseAfter(System.nanoTime() - startNanos));
                 if (page.next().isEmpty()) {

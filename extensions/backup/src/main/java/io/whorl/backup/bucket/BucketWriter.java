@@ -40,8 +40,9 @@ public interface BucketWriter {
         return RawBucket.withStoredKeys(cluster, name, options)
                 .open(
                         values -> new ValueBucketWriter(
-                                values.with(reading(options)), options, keepsExisting, cluster::clusterTime),
+                                cluster, values.with(reading(options)), options, keepsExisting, cluster::clusterTime),
                         counters -> new CounterBucketWriter(
+                                cluster,
                                 counters.with(reading(options)),
                                 options.replicas(),
                                 keepsExisting,
@@ -53,8 +54,9 @@ public interface BucketWriter {
         return RawBucket.withStoredKeys(cluster, name, options)
                 .openSynced(
                         values -> new ValueBucketWriter(
-                                values.with(reading(options)), options, keepsExisting, cluster::clusterTime),
+                                cluster, values.with(reading(options)), options, keepsExisting, cluster::clusterTime),
                         counters -> new CounterBucketWriter(
+                                cluster,
                                 counters.with(reading(options)),
                                 options.replicas(),
                                 keepsExisting,
@@ -67,7 +69,11 @@ public interface BucketWriter {
     }
 
     record ValueBucketWriter(
-            Bucket<ByteBuffer, byte[]> bucket, BucketOptions options, boolean keepsExisting, InstantSource clock)
+            BucketOperations cluster,
+            Bucket<ByteBuffer, byte[]> bucket,
+            BucketOptions options,
+            boolean keepsExisting,
+            InstantSource clock)
             implements BucketWriter {
         private static final int MAX_READS_IN_FLIGHT = 128;
 
@@ -99,7 +105,7 @@ public interface BucketWriter {
                     if (entry.values().size() == 1) {
                         pendingPuts.add(startPut(expiring, key, entry.values().get(0)));
                     } else {
-                        RequestRetrier.retry(() -> writeSiblings(expiring, key, entry.valuesWithinLimit()));
+                        RequestRetrier.retry(cluster, () -> writeSiblings(expiring, key, entry.valuesWithinLimit()));
                     }
                 }
             }
@@ -117,8 +123,11 @@ public interface BucketWriter {
             CompletableFuture<Boolean> failed = put.handle((result, failure) -> failure != null);
             return () -> {
                 if (failed.join() || Thread.currentThread().isInterrupted()) {
-                    RequestRetrier.retry(() ->
-                            keepsExisting ? bucket.computeIfAbsent(key, absent -> value) : bucket.put(key, value));
+                    RequestRetrier.retry(
+                            cluster,
+                            () -> keepsExisting
+                                    ? bucket.computeIfAbsent(key, absent -> value)
+                                    : bucket.put(key, value));
                 }
             };
         }
@@ -135,7 +144,7 @@ public interface BucketWriter {
                             bucket.async().containsKey(key).handle((exists, failure) -> Optional.ofNullable(exists)));
                 }
                 reads.forEach((key, read) -> {
-                    if (read.join().orElseGet(() -> RequestRetrier.retry(() -> bucket.containsKey(key)))) {
+                    if (read.join().orElseGet(() -> RequestRetrier.retry(cluster, () -> bucket.containsKey(key)))) {
                         existing.add(key);
                     }
                 });
@@ -169,13 +178,18 @@ public interface BucketWriter {
             } catch (PartialFailureException e) {
                 e.failures().keySet().forEach(key -> {
                     ByteBuffer failed = (ByteBuffer) key;
-                    RequestRetrier.retry(() -> bucket.put(failed, entries.get(failed)));
+                    RequestRetrier.retry(cluster, () -> bucket.put(failed, entries.get(failed)));
                 });
             }
         }
     }
 
-    record CounterBucketWriter(Counters<ByteBuffer> counters, int replicas, boolean keepsExisting, InstantSource clock)
+    record CounterBucketWriter(
+            BucketOperations cluster,
+            Counters<ByteBuffer> counters,
+            int replicas,
+            boolean keepsExisting,
+            InstantSource clock)
             implements BucketWriter {
         /** Concurrent adds share one sync. */
         private static final int MAX_IN_FLIGHT = 128;
@@ -192,8 +206,9 @@ public interface BucketWriter {
                         .toList();
                 for (int i = 0; i < group.size(); i++) {
                     BackupEntry entry = group.get(i);
-                    boolean isWritten =
-                            attempts.get(i).join().orElseGet(() -> RequestRetrier.retry(() -> write(entry, uncertain)));
+                    boolean isWritten = attempts.get(i)
+                            .join()
+                            .orElseGet(() -> RequestRetrier.retry(cluster, () -> write(entry, uncertain)));
                     written += isWritten ? 1 : 0;
                 }
             }

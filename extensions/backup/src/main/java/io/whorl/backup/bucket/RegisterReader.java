@@ -39,7 +39,7 @@ public final class RegisterReader {
         }
         // An application's wrapper offers only the public API, which has no expiries.
         return scans(cluster, name).stream()
-                .map(part -> withoutLocks(BucketReader.source(part, throttle, RegisterReader::toEntry)))
+                .map(part -> withoutLocks(BucketReader.source(cluster, part, throttle, RegisterReader::toEntry)))
                 .toList();
     }
 
@@ -49,7 +49,8 @@ public final class RegisterReader {
             do {
                 long startNanos = System.nanoTime();
                 ScanPosition start = next;
-                RawPage<ScannedRegister> page = RequestRetrier.retry(() -> registers.page(part, start, true));
+                RawPage<ScannedRegister> page =
+                        RequestRetrier.retry(registers, () -> registers.page(part, start, true));
                 page.entries().forEach(register -> entries.accept(toEntry(register)));
                 LockSupport.parkNanos(throttle.pauseAfter(System.nanoTime() - startNanos));
                 next = page.next().orElse(null);
@@ -67,7 +68,7 @@ public final class RegisterReader {
     /** Returns false if a client would have to read some part through a member that cannot scan registers. */
     public static boolean isSupported(BucketOperations cluster, String name) {
         try {
-            scans(cluster, name).forEach(part -> RequestRetrier.retry(part.limit(1)::page));
+            scans(cluster, name).forEach(part -> RequestRetrier.retry(cluster, part.limit(1)::page));
             return true;
         } catch (ChangeRefusedException e) {
             return false;

@@ -130,7 +130,7 @@ public final class RegisterRefresh {
     }
 
     private <T> T send(Supplier<T> request) {
-        return RequestRetrier.retry(() -> {
+        return RequestRetrier.retry(registers, () -> {
             onProgress.run();
             return request.get();
         });

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
  * not that call is applied.
  */
 public final class RegisterWriter implements BucketWriter {
+    private final BucketOperations cluster;
     private final Registers<ByteBuffer, byte[]> registers;
     private final InstantSource clock;
     private final boolean keepsExisting;
@@ -31,6 +32,7 @@ public final class RegisterWriter implements BucketWriter {
 
     /** Creates a writer for an existing bucket of registers. */
     public RegisterWriter(BucketOperations cluster, String name, boolean keepsExisting) {
+        this.cluster = cluster;
         this.registers = RawBucket.registers(cluster, name);
         this.clock = cluster::clusterTime;
         this.keepsExisting = keepsExisting;
@@ -42,7 +44,7 @@ public final class RegisterWriter implements BucketWriter {
         int written = 0;
         for (BackupEntry entry : entries) {
             ByteBuffer key = ByteBuffer.wrap(entry.key());
-            written += RequestRetrier.retry(() -> write(key, entry)) ? 1 : 0;
+            written += RequestRetrier.retry(cluster, () -> write(key, entry)) ? 1 : 0;
         }
         return written;
     }

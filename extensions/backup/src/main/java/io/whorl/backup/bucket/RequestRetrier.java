@@ -6,6 +6,7 @@ import io.whorl.api.OverloadedException;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.WhorlException;
 import io.whorl.internal.platform.Platform;
+import io.whorl.internal.request.DispatcherOwner;
 import io.whorl.internal.request.TransientFailures;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -21,14 +22,18 @@ public final class RequestRetrier {
 
     private RequestRetrier() {}
 
-    public static <T> T retry(Supplier<T> request) {
-        return retryIf(
-                Platform.system(), request, failure -> TransientFailures.isTransient(failure) && !isClosed(failure));
+    /** @param caller the node, client or handle that sends the request. The retries end when it is closed */
+    public static <T> T retry(Object caller, Supplier<T> request) {
+        return retryIf(Platform.system(), request, failure -> isTransient(failure, caller));
     }
 
-    /** A closed node or client rejects a request before it begins. A member that stops during the request does not. */
-    private static boolean isClosed(WhorlException failure) {
-        return failure instanceof NodeClosedException && failure.outcome() == Outcome.NOT_APPLIED;
+    private static boolean isTransient(WhorlException failure, Object caller) {
+        if (caller instanceof DispatcherOwner owner) {
+            return TransientFailures.isTransient(failure, owner.requests());
+        }
+        // An application's wrapper does not show whether it is closed, or only the member that it has called.
+        boolean mayBeClosed = failure instanceof NodeClosedException && failure.outcome() == Outcome.NOT_APPLIED;
+        return TransientFailures.isTransient(failure) && !mayBeClosed;
     }
 
     /**

@@ -12,7 +12,7 @@ import io.whorl.backup.mirror.MirrorCheckpoint.DueComparison;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.version.RetiredIncarnations;
-import io.whorl.internal.changes.FeedHealth;
+import io.whorl.internal.feed.FeedHealth;
 import java.util.List;
 import java.util.Optional;
 

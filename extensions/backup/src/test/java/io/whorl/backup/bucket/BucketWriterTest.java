@@ -24,7 +24,11 @@ class BucketWriterTest {
                 return Instant.EPOCH;
             };
             BucketWriter writer = new BucketWriter.ValueBucketWriter(
-                    RawBucket.withStoredKeys(node, "orders", orders.options()).values(), orders.options(), true, clock);
+                    node,
+                    RawBucket.withStoredKeys(node, "orders", orders.options()).values(),
+                    orders.options(),
+                    true,
+                    clock);
 
             writer.write(List.of(new BackupEntry(
                     Codec.utf8().encode("1"), 0, List.of(Codec.utf8().encode("open")))));

@@ -35,7 +35,7 @@ class CounterBucketWriterTest {
     void the_total_is_added_once(Outcome outcome) {
         nextFailure = outcome;
         BucketWriter writer =
-                new BucketWriter.CounterBucketWriter(counters(false), REPLICAS, false, InstantSource.system());
+                new BucketWriter.CounterBucketWriter(null, counters(false), REPLICAS, false, InstantSource.system());
 
         writer.write(
                 List.of(new BackupEntry(new byte[] {1}, 0, List.of(Codec.int64().encode(40L)))));

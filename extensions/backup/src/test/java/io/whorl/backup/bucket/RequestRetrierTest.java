@@ -3,17 +3,33 @@ package io.whorl.backup.bucket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.WhorlClient;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.StorageFullException;
 import io.whorl.api.WhorlException;
+import io.whorl.testkit.TestCluster;
 import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RequestRetrierTest {
     private final WhorlException lostInFlight = new NodeClosedException(Outcome.UNKNOWN, "the connection was lost");
+
+    private Object caller = "an application's wrapper";
+
+    @Test
+    void a_rejection_by_a_closing_member_is_repeated_until_the_client_itself_is_closed() {
+        WhorlException rejection = new NodeClosedException(Outcome.NOT_APPLIED, "this node is closing or closed");
+        try (TestCluster cluster = TestCluster.start(1)) {
+            try (WhorlClient client = cluster.client()) {
+                caller = client;
+                assertThat(retryAfter(rejection)).isEqualTo("done");
+            }
+            assertThatThrownBy(() -> retryAfter(rejection)).isSameAs(rejection);
+        }
+    }
 
     @Test
     void repeats_a_request_whose_member_stopped_before_it_responded() {
@@ -35,9 +51,9 @@ class RequestRetrierTest {
         }
     }
 
-    private static String retryAfter(WhorlException... failures) {
+    private String retryAfter(WhorlException... failures) {
         Iterator<WhorlException> remaining = List.of(failures).iterator();
-        return RequestRetrier.retry(() -> {
+        return RequestRetrier.retry(caller, () -> {
             if (remaining.hasNext()) {
                 throw remaining.next();
             }
