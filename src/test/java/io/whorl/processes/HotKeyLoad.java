@@ -4,6 +4,7 @@ import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.whorl.api.UnresolvedSiblingsException;
 import io.whorl.support.LoadPacer;
 import io.whorl.support.Waits;
 import java.io.IOException;
@@ -44,6 +45,7 @@ final class HotKeyLoad implements AutoCloseable {
     private final AtomicLong keyNumbers = new AtomicLong();
     private volatile List<ChildProcess> targets;
     private volatile boolean stopped;
+    private volatile boolean hasFailedRequest;
 
     /** Starts the load on keys with the prefix. Each request goes to a random one of the targets. */
     HotKeyLoad(String prefix, List<ChildProcess> targets) {
@@ -90,6 +92,9 @@ final class HotKeyLoad implements AutoCloseable {
                 }
             } catch (RuntimeException e) {
                 violations.add(e.getMessage());
+                if (!e.getMessage().contains(UnresolvedSiblingsException.class.getName())) {
+                    hasFailedRequest = true;
+                }
             }
         }
     }
@@ -153,6 +158,11 @@ final class HotKeyLoad implements AutoCloseable {
     /** Returns the violations that the callers have seen so far. */
     List<String> violations() {
         return List.copyOf(violations);
+    }
+
+    /** Returns true if a request has failed for another reason than the siblings that two coordinators leave. */
+    boolean hasFailedRequest() {
+        return hasFailedRequest;
     }
 
     Duration slowestRequest() {

@@ -93,9 +93,7 @@ record OpenDatabase(
             LOG.warn(
                     "restoring {} from the write-ahead log; this start cannot check whether the log has lost its end",
                     data.durableMarker());
-            try (DurableMarker marker = DurableMarker.open(data.durableMarker())) {
-                marker.write(logged);
-            }
+            DurableMarker.restore(data.durableMarker(), logged);
         }
     }
 

@@ -54,6 +54,17 @@ public final class DurableMarker implements AutoCloseable {
         }
     }
 
+    /**
+     * Replaces a missing or corrupt file. Unlike other numbers, this one may include batches that were not synced. If the call is
+     * interrupted, the file is still corrupt, so the next start repeats it.
+     */
+    public static void restore(Path file, long number) throws IOException {
+        try (RandomAccessFile handle = new RandomAccessFile(file.toFile(), "rw")) {
+            new DurableMarker(handle, true, number).write(number);
+            handle.getFD().sync();
+        }
+    }
+
     /** Returns the file's sequence number, or empty if the file is missing or unreadable. */
     public static OptionalLong sequenceIn(Path file) {
         try (RandomAccessFile handle = new RandomAccessFile(file.toFile(), "r")) {
@@ -66,7 +77,9 @@ public final class DurableMarker implements AutoCloseable {
     private static long read(RandomAccessFile handle, Path file) throws IOException {
         OptionalLong number = decode(handle);
         if (number.isEmpty()) {
-            LOG.warn("{} is corrupt and will be rewritten", file);
+            LOG.warn(
+                    "{} is corrupt and will be rewritten; this start cannot check whether synced batches were lost",
+                    file);
         }
         return number.orElse(0);
     }

@@ -70,7 +70,7 @@ public final class DatabaseFile {
         return reduce(file, test, file.toFile()::getUsableSpace);
     }
 
-    public static FileVerdict reduce(Path file, EntryTest test, LongSupplier freeBytes) throws IOException {
+    static FileVerdict reduce(Path file, EntryTest test, LongSupplier freeBytes) throws IOException {
         FileExtract dryRun = new FileExtract(test, OutputStream.nullOutputStream());
         // The source of an unfinished extract still exists.
         if (!file.toString().endsWith(UNFINISHED)) {

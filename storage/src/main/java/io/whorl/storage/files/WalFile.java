@@ -25,7 +25,7 @@ import java.util.zip.CRC32C;
  * </pre>
  */
 public final class WalFile {
-    public static final int BLOCK_BYTES = 32 << 10;
+    static final int BLOCK_BYTES = 32 << 10;
     private static final int LENGTH_OFFSET = 4;
     private static final int TYPE_OFFSET = 6;
     static final int HEADER_BYTES = 7;

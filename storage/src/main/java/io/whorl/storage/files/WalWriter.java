@@ -7,21 +7,21 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
 /** Writes a log in the format of {@link WalFile}, with one batch for each call. */
-public final class WalWriter {
+final class WalWriter {
     private final OutputStream out;
     private long sequenceNumber = 1;
     private long bytes;
 
-    public WalWriter(OutputStream out) {
+    WalWriter(OutputStream out) {
         this.out = out;
     }
 
     /** Returns the size of the log so far. */
-    public long bytes() {
+    long bytes() {
         return bytes;
     }
 
-    public void put(long family, byte[] key, byte[] value) throws IOException {
+    void put(long family, byte[] key, byte[] value) throws IOException {
         writeBatch(beginBatch(1)
                 .u8(WalFile.FAMILY_PUT)
                 .varint(family)
@@ -32,7 +32,7 @@ public final class WalWriter {
     }
 
     /** Adds bytes that belong to no key. */
-    public void putLogData(byte[] data) throws IOException {
+    void putLogData(byte[] data) throws IOException {
         writeBatch(beginBatch(0).u8(WalFile.LOG_DATA).bytes(data).toByteArray());
     }
 

@@ -24,10 +24,11 @@ public final class TransientFailures {
 
     /**
      * Returns true if a change of the cluster may succeed later. The cluster refuses some changes while a member is down, or runs an
-     * older release.
+     * older release. A closed node does not count, because it may be the caller's own.
      */
     public static boolean mayChangeLater(WhorlException failure) {
-        return failure instanceof ChangeRefusedException || isTransient(failure);
+        return failure instanceof ChangeRefusedException
+                || (isTransient(failure) && !(failure instanceof NodeClosedException));
     }
 
     /** Like {@link #isTransient(Throwable)}, but false if the failure says that the caller's own node or client is closed. */

@@ -1,4 +1,4 @@
-package io.whorl.storage;
+package io.whorl.storage.files;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,13 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.version.ChecksumEnvelope;
+import io.whorl.storage.RocksOptions;
+import io.whorl.storage.RocksStorageEngine;
 import io.whorl.storage.directory.DiskBudget;
-import io.whorl.storage.files.DatabaseFile;
 import io.whorl.storage.files.DatabaseFile.FileVerdict;
-import io.whorl.storage.files.JournalPage;
-import io.whorl.storage.files.TableFile;
-import io.whorl.storage.files.WalFile;
-import io.whorl.storage.files.WalWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
