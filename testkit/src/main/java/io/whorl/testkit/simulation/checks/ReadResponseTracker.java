@@ -60,6 +60,11 @@ public final class ReadResponseTracker implements MessageObserver {
                 .readers()
                 .forEach(
                         node -> replicas.set(history.hostRegistry().hostOf(node).index()));
+        // A coordinator that is a fallback node responds to itself without a message. It may have done so in place of a
+        // replica node whose response has arrived, but is still queued.
+        if (!replicas.get(read.host.index()) && read.host.hasQueuedTaskOf(read.number)) {
+            return false;
+        }
         int responses = read.readResponders.cardinality() + (replicas.get(read.host.index()) ? 1 : 0);
         return read.readResponders.stream().allMatch(replicas::get) && responses >= read.requiredResponses(slots.get());
     }

@@ -33,6 +33,7 @@ public final class SimulatedHost {
     private static final long STOP_TIMEOUT_NANOS = Kernel.SECOND;
 
     private final Kernel kernel;
+    private final List<SimulatedLane> dataLanes = new ArrayList<>();
     private final SimulatedNetwork network;
     private final HostObserver observer;
     private final List<DataLoss> reportedLosses = new ArrayList<>();
@@ -125,6 +126,11 @@ public final class SimulatedHost {
     /** Returns the current process, or the last one if the host is down. */
     public SimulatedProcess process() {
         return process;
+    }
+
+    /** Returns true if a task that the client request with this number has caused is waiting for a lane of the node. */
+    public boolean hasQueuedTaskOf(long request) {
+        return dataLanes.stream().anyMatch(lane -> lane.hasQueuedTaskOf(request));
     }
 
     /** Returns the incarnation of the current process, or 0 if the host is down. */
@@ -291,14 +297,14 @@ public final class SimulatedHost {
         SplitMixRandom processRandom = random.fork(name);
         transport = new SimulatedTransport(network, ownProcess, processRandom.fork("transport"));
         storage = createStorage(processRandom.fork("storage"));
-        List<Lane> dataLanes = new ArrayList<>();
+        dataLanes.clear();
         for (int i = 0; i < lanes; i++) {
             dataLanes.add(new SimulatedLane(kernel, ownProcess, clock, processRandom.fork("lane-" + i)).usingDisk());
         }
         Lane clusterLane = new SimulatedLane(kernel, ownProcess, clock, processRandom.fork("lane-of-the-cluster"));
         Ports ports = new Ports(
                 clusterLane,
-                dataLanes,
+                List.<Lane>copyOf(dataLanes),
                 withOptionalCache(processRandom.fork("cache")),
                 Optional.of(transport),
                 new SimulatedRandom(processRandom.fork("random")));

@@ -76,6 +76,10 @@ final class SimulatedLane implements Lane {
         return inbox.size();
     }
 
+    boolean hasQueuedTaskOf(long request) {
+        return inbox.stream().anyMatch(task -> task.cause == request);
+    }
+
     private void wake() {
         if (!awake) {
             awake = true;
