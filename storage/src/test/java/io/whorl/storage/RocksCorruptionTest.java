@@ -173,7 +173,6 @@ class RocksCorruptionTest {
             sealedBytes = Files.size(manifest);
             RocksHandles rocks = open.rocks();
             rocks.db().put(rocks.family(Space.RECORDS), StorageProcess.key(ENTRIES), value(0));
-            rocks.db().put(rocks.family(Space.RECORDS), StorageProcess.key(ENTRIES + 1), value(1));
             rocks.db().flush(flush, rocks.family(Space.RECORDS));
             open.durableMarker().write(rocks.db().getLatestSequenceNumber());
         } finally {
@@ -184,7 +183,7 @@ class RocksCorruptionTest {
 
         assertThat(assertOpenFails(pristine)).hasMessageContaining("synced");
 
-        assertThat(countKeysInFiles(pristine)).isEqualTo(ENTRIES + 2);
+        assertThat(countKeysInFiles(pristine)).isEqualTo(ENTRIES + 1);
         assertThat(DatabaseFile.list(database))
                 .filteredOn(file ->
                         file.toString().endsWith(".sst") && file.toFile().length() > 0)

@@ -60,6 +60,24 @@ public final class DatabaseFile {
         }
     }
 
+    /** Returns the highest sequence number in the intact parts of a database's logs and tables. The native library must be loaded. */
+    public static long lastSequenceIn(Path database) throws IOException {
+        long last = 0;
+        for (Path file : list(database)) {
+            String name = file.getFileName().toString();
+            if (name.endsWith(LOG) && !name.startsWith(EXTRACT)) {
+                last = Math.max(last, WalFile.lastSequenceIn(file));
+            } else if (name.endsWith(TABLE)) {
+                try (TableFile table = new TableFile(file)) {
+                    last = Math.max(last, table.lastSequence());
+                } catch (RocksDBException e) {
+                    rethrowIoError(e); // A crash can leave an unfinished table.
+                }
+            }
+        }
+        return last;
+    }
+
     /**
      * Deletes a file whose entries are all redundant. If only some are, replaces the file with its {@link FileExtract}, provided that
      * there is space for that. If the test throws, the file stays. The native library must be loaded.

@@ -16,7 +16,7 @@ public final class RecoveryLinks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryLinks.class);
 
     /** RocksDB ignores a file with this prefix. */
-    static final String PREFIX = "unrecovered-";
+    private static final String PREFIX = "unrecovered-";
 
     private final Path database;
     private final boolean coversAllFiles;

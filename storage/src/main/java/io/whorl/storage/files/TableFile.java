@@ -1,7 +1,9 @@
 package io.whorl.storage.files;
 
+import io.whorl.core.version.ByteReader;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -35,6 +37,12 @@ public final class TableFile implements AutoCloseable {
 
     /** Each block costs two passes over the file. A disk that damages more has to be replaced. */
     private static final int MAX_DAMAGED_BLOCKS = 256;
+
+    /** The end of the property's name. The table omits the prefix that a name shares with the previous one. */
+    private static final String LAST_SEQUENCE_PROPERTY = "largest.seqno";
+
+    /** The uncompressed properties lie within this distance of the file's end. */
+    private static final int TAIL_BYTES = 16 << 10;
 
     private final Path path;
 
@@ -82,6 +90,20 @@ public final class TableFile implements AutoCloseable {
     /** Returns the size of the data blocks, with which the file begins. */
     public long dataBytes() throws RocksDBException {
         return reader.getTableProperties().getDataSize();
+    }
+
+    /**
+     * Returns the highest sequence number of the entries, or 0 if the table does not record it. The Java binding does not offer this
+     * property, whose value follows its name.
+     */
+    long lastSequence() throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
+            byte[] tail = new byte[(int) Math.min(TAIL_BYTES, file.length())];
+            file.seek(file.length() - tail.length);
+            file.readFully(tail);
+            int name = new String(tail, StandardCharsets.ISO_8859_1).lastIndexOf(LAST_SEQUENCE_PROPERTY);
+            return name < 0 ? 0 : new ByteReader(tail, name + LAST_SEQUENCE_PROPERTY.length(), tail.length).varint();
+        }
     }
 
     /** Reads all blocks, and throws if one does not match its checksum. */

@@ -7,7 +7,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -21,10 +20,9 @@ import java.util.zip.CRC32C;
  * file     = block …                              32 KiB each; a batch that does not fit is split into fragments
  * fragment = masked CRC32C (4) | length (2) | type (1) | bytes                                     little-endian
  * batch    = sequence number (8) | count (4) | (tag | column family, unless it is the default | key | value) …
- * link     = number of the previous file (8) | its size (8) | sequence number of its last batch (8)   the first fragment
  * </pre>
  */
-public final class WalFile {
+final class WalFile {
     static final int BLOCK_BYTES = 32 << 10;
     private static final int LENGTH_OFFSET = 4;
     private static final int TYPE_OFFSET = 6;
@@ -35,8 +33,6 @@ public final class WalFile {
     static final int FIRST = 2;
     static final int MIDDLE = 3;
     static final int LAST = 4;
-
-    private static final int LINK_SEQUENCE_OFFSET = 16;
 
     private static final int BATCH_HEADER_BYTES = 12;
     private static final int DELETE = 0x0;
@@ -64,15 +60,10 @@ public final class WalFile {
         new WalFile(extract).readAll(file);
     }
 
-    /** Returns the highest sequence number that the intact records of a database's log show to have been written. */
-    public static long lastSequenceIn(Path database) throws IOException {
+    /** Returns the highest sequence number of a file's intact batches, or 0 if there are none. */
+    static long lastSequenceIn(Path file) throws IOException {
         WalFile log = new WalFile(new FileExtract((space, key, value) -> true, OutputStream.nullOutputStream()));
-        try (DirectoryStream<Path> files =
-                Files.newDirectoryStream(database, "{," + RecoveryLinks.PREFIX + "}[0-9]*.log")) {
-            for (Path file : files) {
-                log.readAll(file);
-            }
-        }
+        log.readAll(file);
         return log.lastSequence;
     }
 
@@ -134,8 +125,6 @@ public final class WalFile {
 
     private void readFragment(byte type, byte[] fragment) throws IOException {
         if (Byte.toUnsignedInt(type) == WalCompatibility.PREDECESSOR_RECORD) {
-            // The batch may be empty, and has then not used its sequence number.
-            lastSequence = Math.max(lastSequence, littleEndian(fragment).getLong(LINK_SEQUENCE_OFFSET) - 1);
             return;
         }
         if (type < WHOLE || type > LAST) {
