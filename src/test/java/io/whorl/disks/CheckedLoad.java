@@ -18,8 +18,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
 
 /** Writes values, registers and a counter, one call at a time, and knows what the cluster must contain. */
 final class CheckedLoad {
@@ -75,7 +73,7 @@ final class CheckedLoad {
     }
 
     private void setRegister(int node, int key, int value) {
-        Held<Integer> held = call(() -> registers(node).update(key, current -> value));
+        Held<Integer> held = cluster.call(() -> registers(node).update(key, current -> value));
         Held<Integer> previous = registers.put(key, held);
         assertThat(held.version()).isGreaterThan(previous == null ? 0 : previous.version());
     }
@@ -84,15 +82,15 @@ final class CheckedLoad {
     void verify(int node) {
         for (int i = 0; i < KEYS; i++) {
             int key = i;
-            assertThat(call(() -> bucket(node).get(key)).map(Arrays::hashCode))
+            assertThat(cluster.call(() -> bucket(node).get(key)).map(Arrays::hashCode))
                     .as("key %d", key)
                     .isEqualTo(Optional.ofNullable(values.get(key)).map(Arrays::hashCode));
         }
-        registers.forEach(
-                (key, held) -> assertThat(call(() -> registers(node).get(key)).map(Held::value))
-                        .as("register %d", key)
-                        .contains(held.value()));
-        assertThat(call(() -> counters(node).get(0))).isBetween(acknowledgedAdds, attemptedAdds);
+        registers.forEach((key, held) -> assertThat(
+                        cluster.call(() -> registers(node).get(key)).map(Held::value))
+                .as("register %d", key)
+                .contains(held.value()));
+        assertThat(cluster.call(() -> counters(node).get(0))).isBetween(acknowledgedAdds, attemptedAdds);
     }
 
     /** Asserts that the nodes store exactly three copies of each current value. Causes no read repair. */
@@ -120,12 +118,6 @@ final class CheckedLoad {
                 .containsExactlyInAnyOrderElementsOf(values.values().stream()
                         .flatMap(value -> Collections.nCopies(3, Arrays.hashCode(value)).stream())
                         .toList());
-    }
-
-    private <T> T call(Supplier<T> request) {
-        AtomicReference<T> result = new AtomicReference<>();
-        cluster.eventually("a response", () -> result.set(request.get()));
-        return result.get();
     }
 
     private Bucket<Integer, byte[]> bucket(int node) {

@@ -3,8 +3,10 @@ package io.whorl.disks;
 import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.api.NodeStatus;
 import io.whorl.api.StartFailedException;
 import io.whorl.api.WhorlException;
+import io.whorl.api.WriteOptions;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.Message;
@@ -16,6 +18,7 @@ import io.whorl.internal.host.NodeEnvironment;
 import io.whorl.internal.host.NodeResources;
 import io.whorl.internal.node.EmbeddedNode;
 import io.whorl.support.ReservedPorts;
+import io.whorl.support.Waits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -29,6 +32,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionTimeoutException;
 
@@ -38,6 +42,9 @@ final class DiskCluster implements AutoCloseable, SkippedTime {
 
     /** One node may join later. */
     static final int MAX_NODES = FOUNDERS + 1;
+
+    /** For a write that only one node may store, and that is not repeated. */
+    static final WriteOptions ONE_COPY = WriteOptions.quorum(1).timeout(Waits.LIMIT);
 
     private final Path root;
     private final ReservedPorts ports = new ReservedPorts(MAX_NODES);
@@ -143,8 +150,27 @@ final class DiskCluster implements AutoCloseable, SkippedTime {
         }
     }
 
+    /** Returns the first result of a request that may fail for a while. */
+    <T> T call(Supplier<T> request) {
+        AtomicReference<T> result = new AtomicReference<>();
+        eventually("a response", () -> result.set(request.get()));
+        return result.get();
+    }
+
     void awaitHealthy() {
         eventually("a healthy cluster", this::assertHealthy);
+    }
+
+    /** Waits until every node has every write. A node is healthy as long as it does not know that it lacks one. */
+    void awaitReplicated() {
+        eventually("all writes on all nodes", () -> {
+            assertHealthy();
+            for (EmbeddedNode node : nodes()) {
+                NodeStatus status = node.status();
+                assertThat(status.silentLanes()).isEmpty();
+                assertThat(status.members()).allMatch(member -> member.ahead().events() == 0);
+            }
+        });
     }
 
     void assertHealthy() {

@@ -6,7 +6,6 @@ import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
-import io.whorl.api.WriteOptions;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.StoredReplicas;
@@ -49,7 +48,8 @@ class LastCopyTest {
         directory = cluster.directory(0);
         new CheckedLoad(cluster, new SplittableRandom(1)).run(0, 30);
         cluster.eventually("the bucket", () -> notes(0).get(LAST_KEY));
-        cluster.awaitHealthy();
+        cluster.eventually("the bucket on the second node", () -> notes(1).get(LAST_KEY));
+        cluster.awaitReplicated();
         bucket = cluster.node(0)
                 .protocol()
                 .state()
@@ -92,7 +92,7 @@ class LastCopyTest {
     @Test
     void a_write_with_a_quorum_of_one_is_kept_that_another_node_has_passed_on() throws IOException {
         cluster.stop(2);
-        notes(1).with(WriteOptions.quorum(1)).put(LAST_KEY, 42);
+        notes(1).with(DiskCluster.ONE_COPY).put(LAST_KEY, 42);
         cluster.start(0);
         cluster.eventually(
                 "the repair",
@@ -110,10 +110,10 @@ class LastCopyTest {
         cluster.start(0);
         cluster.eventually("a write", () -> texts("carts").put("a", REPLICATED));
         cluster.eventually("a write", () -> notes(0).put(LAST_KEY, 42));
-        cluster.awaitHealthy();
+        cluster.awaitReplicated();
         IntStream.of(1, 2).forEach(cluster::stop);
         texts("carts").put("b", SIBLING);
-        notes(0).with(WriteOptions.quorum(1)).delete(LAST_KEY);
+        notes(0).with(DiskCluster.ONE_COPY).delete(LAST_KEY);
         cluster.stop(0);
         flush();
         for (Path table : FileDamage.files(directory, ".*sst")) {
@@ -147,7 +147,7 @@ class LastCopyTest {
                                     .build());
             List.of("carts", "flags", "sessions").forEach(name -> texts(name).put("a", REPLICATED));
         });
-        cluster.awaitHealthy();
+        cluster.awaitReplicated();
         IntStream.of(1, 2).forEach(cluster::stop);
         texts("carts").put("a", SIBLING);
         texts("flags").put("a", OVERWRITTEN);
@@ -206,7 +206,7 @@ class LastCopyTest {
     }
 
     private void assertKept() {
-        assertThat(notes(0).get(LAST_KEY)).isEmpty();
+        assertThat(cluster.call(() -> notes(0).get(LAST_KEY))).isEmpty();
         awaitKept(LAST_KEY);
     }
 
@@ -225,7 +225,7 @@ class LastCopyTest {
     }
 
     private Bucket<String, String> texts(String name) {
-        return cluster.node(0).bucket(name, Codec.utf8(), Codec.utf8()).with(WriteOptions.quorum(1));
+        return cluster.node(0).bucket(name, Codec.utf8(), Codec.utf8()).with(DiskCluster.ONE_COPY);
     }
 
     private Bucket<String, Integer> notes(int node) {

@@ -7,7 +7,6 @@ import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.StartFailedException;
-import io.whorl.api.WriteOptions;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.DataMessage;
@@ -141,7 +140,7 @@ class SelfReplacementTest {
         IntStream.of(1, 2, 0).forEach(cluster::start);
         awaitReplaced();
 
-        assertThat(notes().get(1)).contains(42);
+        assertThat(cluster.call(() -> notes().get(1))).contains(42);
         assertThat(FileDamage.files(directory, "damaged-.*")).isEmpty();
     }
 
@@ -165,14 +164,14 @@ class SelfReplacementTest {
     void a_database_that_does_not_open_is_deleted_if_the_peers_have_received_its_writes() throws IOException {
         putOnFirstNodeAlone();
         IntStream.of(1, 2).forEach(cluster::start);
-        cluster.awaitHealthy();
+        cluster.awaitReplicated();
         cluster.stop(0);
         toggleDamage();
 
         cluster.start(0);
         awaitReplaced();
 
-        assertThat(notes().get(1)).contains(42);
+        assertThat(cluster.call(() -> notes().get(1))).contains(42);
     }
 
     @Test
@@ -299,14 +298,14 @@ class SelfReplacementTest {
                     && requests.add(report.request())
                     && requests.size() == 2) {
                 CompletableFuture.runAsync(
-                                () -> notes().with(WriteOptions.quorum(1)).put(1, 42), task -> new Thread(task).start())
+                                () -> notes().with(DiskCluster.ONE_COPY).put(1, 42), task -> new Thread(task).start())
                         .join();
             }
             return isReplicated || requests.size() != 2 || !message.namedDots().stored();
         });
         awaitReplaced();
 
-        assertThat(notes().get(1)).contains(42);
+        assertThat(cluster.call(() -> notes().get(1))).contains(42);
         assertThat(FileDamage.files(directory, "damaged-.*")).isEmpty();
     }
 
@@ -315,7 +314,7 @@ class SelfReplacementTest {
         cluster.awaitHealthy();
         cluster.stop(1);
         cluster.stop(2);
-        notes().with(WriteOptions.quorum(1)).put(1, 42);
+        notes().with(DiskCluster.ONE_COPY).put(1, 42);
     }
 
     /** The deletion of this database shows that the node has considered all others too. */

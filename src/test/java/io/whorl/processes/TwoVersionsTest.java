@@ -170,17 +170,22 @@ class TwoVersionsTest {
     /** Runs a load through all nodes and clients of a healthy cluster, and returns it stopped. */
     private static HotKeyLoad runHotKeys(String prefix, ProcessCluster cluster, List<ChildProcess> clients)
             throws InterruptedException {
-        for (int node = 0; node < NODES; node++) {
-            cluster.awaitConnected(node);
-            cluster.awaitNextMayStop(node);
-        }
+        awaitHealthy(cluster);
         List<ChildProcess> targets = new ArrayList<>(cluster.allServing());
         targets.addAll(clients);
         try (HotKeyLoad load = new HotKeyLoad(prefix, targets)) {
             load.awaitProgress();
             load.awaitProgress();
             load.stop();
+            awaitHealthy(cluster); // for the final reads
             return load;
+        }
+    }
+
+    private static void awaitHealthy(ProcessCluster cluster) throws InterruptedException {
+        for (int node = 0; node < NODES; node++) {
+            cluster.awaitConnected(node);
+            cluster.awaitNextMayStop(node);
         }
     }
 

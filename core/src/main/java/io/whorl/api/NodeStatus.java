@@ -234,6 +234,9 @@ public record NodeStatus(
      * Returns true if the node is running and all of the following hold: every member is alive and connected; the node
      * stores no hints; no replica is lagging, catching up or quarantined; no lane is stalled; the disk has space for
      * writes; no purge is blocked; and there is no unaccepted data loss.
+     *
+     * <p>A node learns of a missed write only when it hears from a peer. {@link MemberStatus#ahead} shows whether the
+     * members have all writes of this node.
      */
     public boolean isHealthy() {
         return stopped.isEmpty()

@@ -44,8 +44,7 @@ class StatusTest {
         carts.put("alice", "book");
         cluster.awaitConvergence();
 
-        await().until(() -> node.status().isHealthy());
-        NodeStatus status = node.status();
+        NodeStatus status = await().until(node::status, NodeStatus::isHealthy);
         assertThat(status.nodeId()).isEqualTo(node.nodeId());
         assertThat(status.address()).isEqualTo(node.address());
         assertThat(status.epoch()).isPositive();
