@@ -5,9 +5,9 @@ package io.whorl.core.liveness;
  * each relapse. Afterwards the peer gets its partitions back one by one, over half of that time.
  *
  * @param delayNanos how long the probe took; 0 if the peer has only just connected
- * @param isStall true if the peer sent nothing at all meanwhile, as in a long pause
+ * @param stallEndsAt until when the peer counts as having stalled; in the past if it has not
  */
-record Setback(long delayNanos, boolean isStall, long durationNanos, long endsAt) {
+record Setback(long delayNanos, long stallEndsAt, long durationNanos, long endsAt) {
 
     /** A cold peer has to answer in time for this long. */
     static final long COLD_NANOS = 1_000_000_000L;
@@ -24,8 +24,11 @@ record Setback(long delayNanos, boolean isStall, long durationNanos, long endsAt
 
     private static final int RETURN_STEPS = 8;
 
+    /** Puts the end of a stall far into the past, because another thread may ask with an older reading of the clock. */
+    private static final long NEVER_NANOS = Long.MAX_VALUE / 4;
+
     static Setback ofColdStart(long now) {
-        return new Setback(0, false, COLD_NANOS, now + COLD_NANOS);
+        return new Setback(0, now - NEVER_NANOS, COLD_NANOS, now + COLD_NANOS);
     }
 
     boolean isCold() {
@@ -37,6 +40,7 @@ record Setback(long delayNanos, boolean isStall, long durationNanos, long endsAt
      *
      * @param previous may be null
      * @param hadRecovered true if the probe before was answered in time
+     * @param isStall true if the peer sent nothing at all during the delay, as in a long pause
      */
     static Setback after(Setback previous, boolean hadRecovered, long delayNanos, boolean isStall, long now) {
         long durationNanos = Math.max(MIN_NANOS, Math.min(MAX_FIRST_NANOS, DELAY_FACTOR * delayNanos));
@@ -44,12 +48,24 @@ record Setback(long delayNanos, boolean isStall, long durationNanos, long endsAt
             durationNanos =
                     Math.max(durationNanos, Math.min(MAX_RELAPSE_FACTOR * durationNanos, 2 * previous.durationNanos));
         }
-        boolean outlastsPrevious = previous == null || now + durationNanos - previous.endsAt > 0;
-        return outlastsPrevious ? new Setback(delayNanos, isStall, durationNanos, now + durationNanos) : previous;
+        long endsAt = now + durationNanos;
+        Setback latest = new Setback(delayNanos, isStall ? endsAt : now - NEVER_NANOS, durationNanos, endsAt);
+        return previous == null ? latest : latest.mergedWith(previous);
+    }
+
+    /** A stall counts for its own time, whichever of the two setbacks ends later. */
+    private Setback mergedWith(Setback other) {
+        Setback longer = endsAt - other.endsAt > 0 ? this : other;
+        long lastStallEndsAt = stallEndsAt - other.stallEndsAt > 0 ? stallEndsAt : other.stallEndsAt;
+        return new Setback(longer.delayNanos, lastStallEndsAt, longer.durationNanos, longer.endsAt);
     }
 
     boolean isActive(long now) {
         return now - endsAt < 0;
+    }
+
+    boolean hasStalled(long now) {
+        return now - stallEndsAt < 0;
     }
 
     /** Returns true if requests for the partition still avoid the peer. */

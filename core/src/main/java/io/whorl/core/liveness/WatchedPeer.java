@@ -313,7 +313,7 @@ final class WatchedPeer {
 
     boolean hasStalled(long now) {
         Setback latest = setback;
-        return latest != null && latest.isStall() && latest.isActive(now);
+        return latest != null && latest.hasStalled(now);
     }
 
     /** Returns the delay that a request for the partition has to expect, or 0 if it need not avoid the peer. */
@@ -342,7 +342,7 @@ final class WatchedPeer {
         if (latest == null || !latest.isActive(now)) {
             return Optional.empty();
         }
-        if (latest.isStall()) {
+        if (latest.hasStalled(now)) {
             return Optional.of(new SickPeer(id, SickPeer.Symptom.PAUSED, latest.delayNanos()));
         }
         boolean isSlow = lateProbes > 1 && roundTripNanos >= REPORTED_NANOS;

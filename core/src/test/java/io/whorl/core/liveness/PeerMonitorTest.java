@@ -211,6 +211,30 @@ class PeerMonitorTest implements PeerMonitor.PeerProber {
     }
 
     @Test
+    void a_shorter_delay_does_not_erase_a_stall() {
+        pauseA(1_000);
+        load(2_500);
+        pauseA(500);
+        load(600);
+
+        assertThat(monitor.isStalling(A)).isTrue();
+        load(2_500);
+        assertThat(monitor.isStalling(A)).isFalse();
+        assertThat(order()).containsExactly(B, A);
+    }
+
+    @Test
+    void a_stall_counts_during_a_longer_setback() {
+        Setback slow = Setback.after(null, true, 600 * MILLI, false, 0);
+        slow = Setback.after(slow, true, 600 * MILLI, false, 0);
+
+        Setback stalled = Setback.after(slow, false, 800 * MILLI, true, 800 * MILLI);
+
+        assertThat(stalled.hasStalled(900 * MILLI)).isTrue();
+        assertThat(stalled.endsAt()).isEqualTo(slow.endsAt());
+    }
+
+    @Test
     void a_distant_peer_is_not_sick() {
         distanceOfA = 300 * MILLI;
         latencies.put(A, distanceOfA);
