@@ -16,6 +16,7 @@ import io.whorl.core.meter.DrainRate;
 import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.runtime.GuardedLane;
+import io.whorl.core.runtime.LaneProbes;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.runtime.Outbox;
 import io.whorl.core.spi.Lane;
@@ -36,6 +37,9 @@ import java.util.function.Supplier;
  */
 public final class Inbox<Q extends InboxRequest<?>> {
     private static final int USUAL_MESSAGES_PER_TASK = 4;
+
+    /** A request passes through the queue twice, the second time for its commit. Both waits must end well before a silence. */
+    private static final long BACKLOG_NANOS = PeerMonitor.SILENCE_NANOS / 4;
 
     private final NodeContext context;
     private final Outbox outbox;
@@ -130,6 +134,9 @@ public final class Inbox<Q extends InboxRequest<?>> {
                 }
                 requests++;
                 requestBytes += bytes;
+                if (LaneProbes.isProbe(delivery.message()) && isWorkingThroughBacklog()) {
+                    respond(delivery, LaneProbes.LANE_IS_BUSY);
+                }
             }
             deliveries[count++] = delivery;
         }
@@ -155,6 +162,13 @@ public final class Inbox<Q extends InboxRequest<?>> {
                 serve(deliveries[i]);
             }
         }
+    }
+
+    /** Such a lane may send a peer nothing for long, because its responses wait behind the queue. It must not seem silent. */
+    private boolean isWorkingThroughBacklog() {
+        long now = lane.nanoTime();
+        return rate.hasAdvancedWithin(BACKLOG_NANOS, now)
+                && rate.nanosFor(queuedMessages.get() + queuedRequests.get(), now) >= BACKLOG_NANOS;
     }
 
     private boolean admit(Urgency urgency, long size) {

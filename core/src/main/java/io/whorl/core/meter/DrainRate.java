@@ -28,6 +28,11 @@ public final class DrainRate {
         busy = othersWait;
     }
 
+    /** Returns true if an element has left within the given time, while others were queued. */
+    public boolean hasAdvancedWithin(long nanos, long now) {
+        return busy && now - lastDepartureNanos < nanos;
+    }
+
     /**
      * Returns the estimated nanoseconds until the given number of elements have left the queue, clamped to between one
      * millisecond and ten seconds.

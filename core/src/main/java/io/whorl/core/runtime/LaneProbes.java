@@ -5,6 +5,7 @@ import io.whorl.core.coordinate.Vacancies.VacancyNotice;
 import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.Urgency;
 import io.whorl.core.ring.NodeId;
@@ -31,6 +32,10 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
 
     /** A lane drops a request that has waited for longer than its timeout. */
     private static final long TIMEOUT_NANOS = 10_000_000_000L;
+
+    /** Tells a peer that its probe is queued for a lane that makes progress. It is not the probe's answer. */
+    public static final ReplicaMessage LANE_IS_BUSY =
+            new ReplicaMessage.RequestRejected(0, new ReplicaId(NO_BUCKET, 0), RejectionReason.OVERLOADED, "");
 
     private final NodeContext context;
     private final PeerNetwork network;
@@ -121,6 +126,8 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
         if (isProbe(message)) {
             if (message instanceof ReplicaMessage.Read probe) {
                 onNotice(from, probe.key());
+            } else if (message.equals(LANE_IS_BUSY)) {
+                monitor.onActivity(from);
             }
             // A probe comes from the peer's monitor, which also runs while the peer's lanes hang.
             return !isResponse;

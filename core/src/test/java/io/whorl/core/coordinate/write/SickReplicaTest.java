@@ -8,6 +8,7 @@ import io.whorl.core.config.InboxLimits;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.liveness.SickPeer;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.OrderMessage;
 import io.whorl.core.message.ReplicaMessage;
@@ -243,6 +244,32 @@ class SickReplicaTest extends KeyRaceFixture {
         }
 
         assertThat(await(update(second, "book+pen", read(second, 2))).failure).isNull();
+    }
+
+    @Test
+    void a_lane_that_works_through_a_long_queue_is_not_passed_over() {
+        start(BucketOptions.builder());
+        BucketDefinition flooded =
+                third.bucket("flooded", BucketOptions.builder().build());
+        world.run(3_000);
+        ReadResult seen = read(second, 2);
+        first.taskNanos = 8 * TestWorld.MILLISECOND;
+        for (int i = 0; i < 160; i++) {
+            third.write(flooded, KEY, Mutation.delete(), 0);
+            world.run(1);
+        }
+        RecordingCallback<WriteResult> queued = update(first, "book+pen", seen);
+        second.write(flooded, KEY, Mutation.delete(), 0);
+        world.run(900);
+
+        assertThat(queued.isDone()).isFalse();
+        assertThat(second.node.monitor().peers().sickPeers())
+                .noneMatch(peer -> peer.symptom() == SickPeer.Symptom.SILENT);
+        RecordingCallback<WriteResult> rival = update(second, "book+lamp", seen);
+        first.taskNanos = 0;
+        assertThat(await(queued).failure).isNull();
+        await(rival);
+        assertThat(third.values(bucket, KEY, 3)).containsExactly("book+pen");
     }
 
     @Test
