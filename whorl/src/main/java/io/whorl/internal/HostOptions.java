@@ -107,7 +107,7 @@ public final class HostOptions {
         return config.with(NodeOptions.ADVERTISE, advertised)
                 .with(
                         NodeOptions.INBOX,
-                        new InboxLimits(InboxLimits.DEFAULT.messages(), memory.inboxBytes(config.get(LANES))))
+                        new InboxLimits(config.get(NodeOptions.INBOX).messages(), memory.inboxBytes(config.get(LANES))))
                 .with(NodeOptions.ADMISSION, AdmissionLimits.DEFAULT.withBytes(memory.callerBytes()))
                 .with(NodeOptions.REGISTER_CACHE_BYTES, memory.registerCacheBytes(config.get(LANES)))
                 .with(NodeOptions.KEY_INDEXES, keyIndexLimits(config))

@@ -21,7 +21,7 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
 import java.util.List;
 
-/** A cluster in which every node is a replica node of one key, and the requests that race for that key. */
+/** A cluster of the replica nodes of one key, and the requests that race for that key. */
 abstract class KeyRaceFixture {
     static final String KEY = "k";
 
@@ -36,7 +36,11 @@ abstract class KeyRaceFixture {
     WorldNode third;
 
     void startEmpty(BucketOptions.Builder options) {
-        List<WorldNode> nodes = world.cluster(options.build().replicas());
+        startEmpty(options, 0);
+    }
+
+    void startEmpty(BucketOptions.Builder options, int fallbackNodes) {
+        List<WorldNode> nodes = world.cluster(options.build().replicas() + fallbackNodes);
         bucket = nodes.get(0).bucket("carts", options.build());
         world.run(3_000);
         replicas = TestPreferenceList.replicaNodes(nodes, bucket, KEY);

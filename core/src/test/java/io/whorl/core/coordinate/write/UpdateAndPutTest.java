@@ -8,10 +8,15 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.message.Envelope;
+import io.whorl.core.message.Message;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.PeerRequest;
+import io.whorl.core.message.RejectionReason;
 import io.whorl.core.state.ClusterChange.ChangeBucket;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
+import io.whorl.core.testing.TestWorld.SentMessage;
 import io.whorl.core.testing.WorldNode;
 import java.time.Duration;
 import java.util.List;
@@ -102,6 +107,33 @@ class UpdateAndPutTest extends KeyRaceFixture {
         release(List.of(updateThatMisses(() -> second.write(bucket, KEY, PUT, 0))));
 
         assertValues("lamp");
+    }
+
+    /** After half of the timeout, an update may have read fallback nodes, and so may have begun after the put. */
+    @ParameterizedTest
+    @CsvSource({"1400, lamp", "3000, lamp book+pen"})
+    void a_put_outlasts_an_overload_of_the_coordinator_for_half_of_its_timeout(int overloadMillis, String values) {
+        startEmpty(BucketOptions.builder(), 1);
+        first.put(bucket, KEY, "book");
+        world.run(100);
+        RecordingCallback<WriteResult> update = updateThatMisses(() -> second.write(bucket, KEY, PUT, 0));
+
+        for (int elapsed = 0; elapsed < overloadMillis; elapsed += 10) {
+            List.copyOf(world.held).forEach(this::rejectAsOverloaded);
+            world.run(10);
+        }
+        release(List.of(update));
+        world.run(5_000);
+
+        assertThat(third.values(bucket, KEY, 3)).containsExactlyInAnyOrder(values.split(" "));
+    }
+
+    private void rejectAsOverloaded(SentMessage write) {
+        world.held.remove(write);
+        Message rejection = ((PeerRequest) write.envelope().message()).reject(RejectionReason.OVERLOADED, "a test");
+        Envelope response =
+                new Envelope(write.fromIncarnation(), write.envelope().epoch(), rejection);
+        world.deliver(new SentMessage(first, first.node.incarnation(), write.from(), response));
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.whorl.api.Conflicts;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Quorums;
 import io.whorl.api.WhorlException;
+import io.whorl.core.config.InboxLimits;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.state.ClusterState;
@@ -105,10 +106,11 @@ public final class OrderScenario implements Scenario {
     }
 
     private void startCluster(int nodes, SplitMixRandom random) throws InterruptedException {
+        InboxLimits inbox = world.random("inbox").chance(0.5) ? PlannedChanges.SMALL_INBOX : InboxLimits.DEFAULT;
         cluster = world.cluster("simulated")
                 .nodes(nodes)
                 .without(EnumSet.allOf(FaultClass.class))
-                .options(config -> config.with(NodeOptions.INBOX, PlannedChanges.SMALL_INBOX))
+                .options(config -> config.with(NodeOptions.INBOX, inbox))
                 .start();
         for (SimulatedHost from : cluster.registry().all()) {
             for (SimulatedHost to : cluster.registry().all()) {

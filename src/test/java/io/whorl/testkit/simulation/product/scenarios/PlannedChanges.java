@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** What happens to a cluster without any failure: orderly restarts, joins, leaves and overload. */
 final class PlannedChanges {
-    /** The inbox that the nodes must have, so that a few hundred requests overload one of them. */
+    /** With this inbox, an overloaded node rejects requests. With the default one, they wait in a long queue. */
     static final InboxLimits SMALL_INBOX = new InboxLimits(24, InboxLimits.DEFAULT.bytes());
 
     private static final Duration WAIT_LIMIT = Duration.ofMinutes(5);
