@@ -26,7 +26,7 @@ public enum GetPurpose {
     RENEW(6),
     /** Ends a reservation. The response has no result. */
     RELEASE(7),
-    /** Like {@link #RESERVE_TO_READ}, for a client that may not write the register. It makes no change fail. */
+    /** Like {@link #RESERVE_TO_READ}, for a client that may write no register. It makes no change fail. */
     RESERVE_WEAKLY(8),
     /**
      * Reserves the register for a transaction that changes it. The caller adds milliseconds to the code, for which the

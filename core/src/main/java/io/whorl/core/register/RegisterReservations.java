@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  *       next plain change overtakes the younger transactions, so that they cannot starve its caller.
  * </ul>
  *
- * <p>A client that may not write the register gets a <em>weak</em> reservation. A transaction ignores it after half
+ * <p>A client that may write no register gets a <em>weak</em> reservation. A transaction ignores it after half
  * of its own timeout, and a plain change ends it after a quarter.
  *
  * <p>A reservation ends when its transaction changes the register or releases it, or when it is not renewed. It only delays

@@ -19,6 +19,9 @@ import java.util.function.Supplier;
  * rights listed there, even if its certificate also has a member's name.
  */
 public final class AccessGate {
+    /** A consumer or a mirror writes its position to such a bucket, although it only reads the application's data. */
+    private static final String OWN_BUCKET_PREFIX = "whorl-";
+
     private final Predicate<List<String>> members;
     private final Supplier<AccessTable> table;
 
@@ -67,17 +70,27 @@ public final class AccessGate {
                 : Optional.of(TransactionBucket.RESERVED);
     }
 
-    /** Returns a permitted call as it may be executed. A client that may not write a register reserves it only weakly. */
+    /**
+     * Returns a permitted call as it may be executed. A reservation can make changes fail, so a client that may write no register
+     * gets only weak ones. Its transactions can commit from a snapshot instead.
+     */
     @SuppressWarnings("unchecked") // the result has the class of the call
-    public <R> DataCall<R> restrict(Optional<List<String>> names, DataCall<R> call, Optional<BucketDefinition> bucket) {
+    public <R> DataCall<R> restrict(Optional<List<String>> names, DataCall<R> call, List<BucketDefinition> buckets) {
         if (call instanceof DataCall.RegisterCall get
                 && get.operation().reserves()
-                && denialReason(names, Set.of(Right.WRITE), bucket.map(BucketDefinition::name))
-                        .isPresent()) {
+                && !mayWriteRegisters(names, buckets)) {
             return (DataCall<R>)
                     new DataCall.RegisterCall(get.bucket(), get.operation().reservingWeakly(), get.options());
         }
         return call;
+    }
+
+    private boolean mayWriteRegisters(Optional<List<String>> names, List<BucketDefinition> buckets) {
+        return buckets.stream()
+                .filter(bucket ->
+                        bucket.options().linearizable() && !bucket.name().startsWith(OWN_BUCKET_PREFIX))
+                .anyMatch(bucket -> denialReason(names, Set.of(Right.WRITE), Optional.of(bucket.name()))
+                        .isEmpty());
     }
 
     private Optional<String> denialReason(Optional<List<String>> names, Set<Right> rights, Optional<String> bucket) {

@@ -163,7 +163,8 @@ final class ClientCallServer {
             if (call.newestTimestamp() != 0) {
                 observeTimestamp.accept(call.newestTimestamp());
             }
-            DataCall<R> permitted = gate.restrict(incoming.client.names(), call, bucket);
+            DataCall<R> permitted =
+                    gate.restrict(incoming.client.names(), call, state.get().buckets());
             DataCall<R> translated = incoming.client.level() >= ClusterLevel.LATEST
                     ? permitted
                     : translate(

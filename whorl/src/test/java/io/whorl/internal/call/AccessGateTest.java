@@ -10,6 +10,7 @@ import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.register.GetPurpose;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterRange;
 import io.whorl.core.ring.Address;
@@ -64,6 +65,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -139,6 +141,32 @@ class AccessGateTest {
                 .map(right -> "spiffe://shop/report " + AccessTable.text(right)
                         + (right == Right.READ || right == Right.WRITE ? " " + bucket : ""))
                 .toArray(String[]::new));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "accounts, RESERVE_TO_READ",
+        "reports, RESERVE_TO_READ",
+        "carts, RESERVE_WEAKLY",
+        "whorl-consumers, RESERVE_WEAKLY"
+    })
+    void a_reservation_is_weak_unless_the_client_may_write_registers_of_the_application(
+            String writable, GetPurpose granted) {
+        BucketOptions registers = BucketOptions.builder().linearizable().build();
+        List<BucketDefinition> buckets = List.of(
+                new BucketDefinition(1, "accounts", registers),
+                new BucketDefinition(2, "carts", OPTIONS),
+                new BucketDefinition(3, "reports", registers),
+                new BucketDefinition(4, "whorl-consumers", registers));
+        AccessGate gate = gate("spiffe://shop/report read accounts", "spiffe://shop/report write " + writable);
+        RegisterOperation get = new RegisterOperation(
+                        KEY, RegisterOperationType.GET, GetPurpose.RESERVE_TO_READ.code(), 1, null, false)
+                .withPriority(1);
+
+        RegisterCall restricted =
+                (RegisterCall) gate.restrict(CLIENT, new RegisterCall(1, get, REQUEST_OPTIONS), buckets);
+
+        assertThat(restricted.operation().expected()).isEqualTo(granted.code());
     }
 
     @Test
