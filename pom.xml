@@ -104,6 +104,8 @@
     <whorl.jvm.pages/>
     <!-- Most tests finish before the optimizing JIT compiler (C2) pays off. -->
     <whorl.test.jit>-XX:TieredStopAtLevel=1</whorl.test.jit>
+    <!-- Speeds up class loading. The profile "release" has the bytecode verified. -->
+    <whorl.test.verification>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</whorl.test.verification>
     <!-- For long computations: C2 with less inlining. With default inlining, JIT compilation takes half of the CPU time
          of 30 simulated seeds. -->
     <whorl.jit.frugal>-XX:FreqInlineSize=50 -XX:InlineSmallCode=400 -XX:MaxInlineLevel=5</whorl.jit.frugal>
@@ -122,7 +124,7 @@
     <!-- Maven builds three modules at a time (.mvn/maven.config), and each further JVM repeats class loading and JIT
          compilation. So only the modules that most others wait for use two. -->
     <whorl.test.forks>1</whorl.test.forks>
-    <!-- For core. -->
+    <!-- For core and storage. -->
     <whorl.test.forks.computing>2</whorl.test.forks.computing>
     <!-- For src/test. -->
     <whorl.test.forks.suites>1</whorl.test.forks.suites>
@@ -368,7 +370,7 @@
           <version>3.5.4</version>
           <configuration>
             <!-- With the default MetaspaceSize, loading the classes of the tests causes several full collections. -->
-            <argLine>@{argLine} ${whorl.jvm} ${whorl.jvm.pages} ${whorl.test.jit} -XX:MetaspaceSize=128m -Xmx${whorl.test.heap}</argLine>
+            <argLine>@{argLine} ${whorl.jvm} ${whorl.jvm.pages} ${whorl.test.jit} ${whorl.test.verification} -XX:MetaspaceSize=128m -Xmx${whorl.test.heap}</argLine>
             <forkCount>${whorl.test.forks}</forkCount>
             <!-- The console shows failures and totals. Logs and stack traces are in target/surefire-reports. -->
             <statelessTestsetInfoReporter>
@@ -872,6 +874,7 @@
       <properties>
         <!-- Many slow tests are CPU-bound: they need C2. -->
         <whorl.test.jit.computing>${whorl.jit.frugal}</whorl.test.jit.computing>
+        <whorl.test.verification/>
         <publish.allowed>true</publish.allowed>
       </properties>
       <build>

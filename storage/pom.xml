@@ -17,6 +17,7 @@
 
   <properties>
     <whorl.module.name>io.whorl.storage</whorl.module.name>
+    <whorl.test.forks>${whorl.test.forks.computing}</whorl.test.forks>
   </properties>
 
   <dependencies>

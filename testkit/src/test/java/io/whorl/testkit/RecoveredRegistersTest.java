@@ -78,6 +78,7 @@ class RecoveredRegistersTest {
     }
 
     @Test
+    @Tag("slow")
     void the_only_survivor_serves_its_old_values_only_after_the_loss_is_accepted() {
         try (TestCluster cluster = recoverWithStaleNode()) {
             assertRejected(cluster.node(0));

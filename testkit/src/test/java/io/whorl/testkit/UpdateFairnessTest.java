@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,6 +92,7 @@ class UpdateFairnessTest {
 
     @ParameterizedTest(name = "register: {0}, node {1}, {2} ms")
     @CsvSource({"false,0,80", "false,1,80", "false,0,300", "false,1,300", "false,2,300", "true,0,300", "true,1,300"})
+    @Tag("slow")
     void a_distant_node_takes_turns_with_near_ones(boolean onRegister, int distant, int roundTripMillis) {
         run(onRegister, () -> {
             moveAway(cluster.hosts().get(distant), roundTripMillis);

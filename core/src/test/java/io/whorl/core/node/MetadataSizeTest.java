@@ -15,6 +15,7 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSetCodec;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Measures the size of causal metadata, on disk and in the context that a caller receives. */
@@ -77,6 +78,7 @@ class MetadataSizeTest {
     }
 
     @Test
+    @Tag("slow")
     void a_context_grows_by_one_entry_per_writing_incarnation_until_actors_are_retired() {
         int fresh = contextBytes();
         for (int restart = 0; restart < 100; restart++) {

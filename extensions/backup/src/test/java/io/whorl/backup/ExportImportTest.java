@@ -28,6 +28,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -293,6 +294,7 @@ class ExportImportTest {
     }
 
     @Test
+    @Tag("slow")
     void oversized_values_are_detected_before_anything_is_written() throws IOException {
         StringBuilder before = new StringBuilder("key,value\n");
         for (int i = 0; i < 2_000; i++) {
@@ -387,6 +389,7 @@ class ExportImportTest {
     }
 
     @Test
+    @Tag("slow")
     void large_values_are_written_in_small_batches() throws IOException {
         StringBuilder text = new StringBuilder("key,value\n");
         for (int i = 0; i < 9; i++) {

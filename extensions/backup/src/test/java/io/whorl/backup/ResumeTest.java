@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,6 +108,7 @@ class ResumeTest {
     }
 
     @Test
+    @Tag("slow")
     void a_resumed_backup_includes_new_buckets_and_changed_options() {
         interrupt(Backup.of(node).buckets("carts"));
         node.counters("answers", Codec.utf8()).add("yes", 1);

@@ -132,6 +132,7 @@ class HotLimitTest {
     }
 
     @Test
+    @Tag("slow")
     void blocking_calls_share_asynchronous_writes_although_the_callback_executor_stalls() {
         Random delays = new Random(1);
         Executor stalling = task -> world.spawn("executor", () -> {

@@ -24,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares the reader of indexed fields with Jackson. {@code -Dwhorl.field.cases} sets the number of values. */
@@ -45,6 +46,7 @@ class FieldReaderAgreementTest {
     private final SplittableRandom random = new SplittableRandom(1);
 
     @Test
+    @Tag("slow")
     void finds_the_same_terms_as_jackson_in_valid_and_in_damaged_values() {
         int withTerms = 0;
         for (int i = 0; i < CASES; i++) {

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests on virtual time that the lock of a job ends with the job, and no earlier. */
@@ -170,6 +171,7 @@ class JobLockReleaseTest {
     }
 
     @Test
+    @Tag("slow")
     void an_unlock_that_has_failed_takes_effect_after_a_long_outage() {
         run(() -> {
             SimpleLock held = lock(0, "job").orElseThrow();

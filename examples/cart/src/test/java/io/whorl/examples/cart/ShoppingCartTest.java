@@ -6,11 +6,13 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ShoppingCartTest {
 
     @Test
+    @Tag("slow")
     void prints_the_expected_carts_in_all_three_scenarios() {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
 

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DevicesTest {
 
     @Test
+    @Tag("slow")
     void prints_the_rate_limit_the_expiry_and_the_takeover() {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
 

@@ -8,6 +8,7 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FlagsTest {
@@ -37,6 +38,7 @@ class FlagsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_partial_rollout_selects_the_same_users_on_an_instance_that_is_then_cut_off() {
         try (TestCluster cluster = TestCluster.start(3);
                 FeatureFlags first = new FeatureFlags(cluster.node(0));

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SessionsTest {
 
     @Test
+    @Tag("slow")
     void a_session_survives_a_killed_server_and_expires_only_when_idle() {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
 

@@ -11,6 +11,7 @@ import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three zones have one replica each. A second node joins the first zone, whose links to the others fail or are slow. */
@@ -42,6 +43,7 @@ class JoinDuringCutTest {
     }
 
     @Test
+    @Tag("slow")
     void reads_within_the_zone_go_on_while_the_moves_cannot_end() {
         VirtualTime.run(world -> {
             Regions regions = new Regions(world, 3, 3);

@@ -19,6 +19,7 @@ import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.NetworkConditions;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three distant zones have one node each. Each has a client. */
@@ -111,6 +112,7 @@ class ZonedClientTest {
     }
 
     @Test
+    @Tag("slow")
     void a_client_does_not_open_a_bucket_that_it_has_dropped_through_another_zone() {
         VirtualTime.run(world -> {
             Regions regions = start(world);
