@@ -118,9 +118,6 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     /** Whether a report that arrives after the quorum is still acted on. */
     private boolean acceptsLateReports;
 
-    /** Limits {@link #mayActOnLateReport} in a cluster with fallback nodes. */
-    private long trustsReportsUntil;
-
     /** The replica nodes that were overloaded and wait for a retry; null if there are none. */
     private List<NodeId> overloaded;
 
@@ -145,7 +142,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         this.completion = new RequestCompletion<>(shard, callback);
         this.startedAt = shard.now();
         this.writeStartedAt = startedAt;
-        this.trustsReportsUntil = startedAt + UpdateFences.MAX_FENCE_NANOS;
+
         this.plan = new WritePlan(shard, params, mode);
         this.tally = plan.newTally();
     }
@@ -391,7 +388,6 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             phase = ReplicationPhase.AWAITING_EPOCH;
             cancelOverdueTimer();
         } else if (rejection.reason() == RejectionReason.OVERLOADED && mayRetry(from)) {
-            prolongTrustInReports();
             retryLater(from);
             sendToFallbacks();
             decide();
@@ -666,15 +662,8 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     /** A much later report may come from across a network partition, where updates have read only fallback nodes. */
     private boolean mayActOnLateReport() {
         return acceptsLateReports
-                && (shard.now() - trustsReportsUntil < 0
+                && (shard.now() - startedAt < UpdateFences.MAX_FENCE_NANOS
                         || params.keySlots(shard).fallbacks().isEmpty());
-    }
-
-    /** An overloaded node is not cut off. But after half of its timeout, a read counts fallback nodes in an overload too. */
-    private void prolongTrustInReports() {
-        long halfTimeNanos = (params.deadlineNanos() - startedAt) / 2;
-        long nanos = Math.min(shard.now() - startedAt + UpdateFences.MAX_FENCE_NANOS, halfTimeNanos);
-        trustsReportsUntil = startedAt + Math.max(nanos, UpdateFences.MAX_FENCE_NANOS);
     }
 
     private void onQuorum() {

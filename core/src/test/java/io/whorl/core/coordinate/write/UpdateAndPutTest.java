@@ -109,11 +109,12 @@ class UpdateAndPutTest extends KeyRaceFixture {
         assertValues("lamp");
     }
 
-    /** After half of the timeout, an update may have read fallback nodes, and so may have begun after the put. */
+    /** An update that may have read fallback nodes may have begun after the put, so a late report must not remove it. */
     @ParameterizedTest
-    @CsvSource({"1400, lamp", "3000, lamp book+pen"})
-    void a_put_outlasts_an_overload_of_the_coordinator_for_half_of_its_timeout(int overloadMillis, String values) {
-        startEmpty(BucketOptions.builder(), 1);
+    @CsvSource({"0, 3000, lamp", "1, 300, lamp", "1, 1400, lamp book+pen"})
+    void a_put_is_offered_to_an_overloaded_coordinator_while_a_report_is_safe(
+            int fallbackNodes, int overloadMillis, String values) {
+        startEmpty(BucketOptions.builder(), fallbackNodes);
         first.put(bucket, KEY, "book");
         world.run(100);
         RecordingCallback<WriteResult> update = updateThatMisses(() -> second.write(bucket, KEY, PUT, 0));

@@ -39,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
  * work in bursts that begin at those moments.
  */
 public final class OrderScenario implements Scenario {
+    private static final int REPLICAS = BucketOptions.defaults().replicas();
     private static final int CALLERS = 8;
     private static final int HOT_KEYS = 2;
     private static final int MAX_SKIPPED_KEYS = 12;
@@ -63,6 +64,9 @@ public final class OrderScenario implements Scenario {
     private int calls;
     private boolean isOverloaded;
     private boolean isOver;
+
+    /** Only without fallback nodes. With them, O3 does not cover a put that a node rejects for over a second. */
+    private boolean hasSmallInbox;
 
     @Override
     public void run(World newWorld) throws InterruptedException {
@@ -106,7 +110,8 @@ public final class OrderScenario implements Scenario {
     }
 
     private void startCluster(int nodes, SplitMixRandom random) throws InterruptedException {
-        InboxLimits inbox = world.random("inbox").chance(0.5) ? PlannedChanges.SMALL_INBOX : InboxLimits.DEFAULT;
+        hasSmallInbox = nodes <= REPLICAS && world.random("inbox").chance(0.5);
+        InboxLimits inbox = hasSmallInbox ? PlannedChanges.SMALL_INBOX : InboxLimits.DEFAULT;
         cluster = world.cluster("simulated")
                 .nodes(nodes)
                 .without(EnumSet.allOf(FaultClass.class))
@@ -124,7 +129,7 @@ public final class OrderScenario implements Scenario {
     /** Makes two rolling restarts and some of the other changes, in random order. */
     private void makeChanges(SplitMixRandom random) throws InterruptedException {
         List<World.Task> tasks = new ArrayList<>(List.of(changes::restartAll, changes::restartAll));
-        if (random.chance(0.5)) {
+        if (random.chance(0.5) && !(hasSmallInbox && cluster.hosts().size() == REPLICAS)) {
             tasks.add(changes::join);
         }
         if (random.chance(0.5) && cluster.hosts().size() > 2) {
