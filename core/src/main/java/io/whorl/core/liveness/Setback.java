@@ -5,9 +5,9 @@ package io.whorl.core.liveness;
  * each relapse. Afterwards the peer gets its partitions back one by one, over half of that time.
  *
  * @param delayNanos how long the probe took; 0 if the peer has only just connected
- * @param stallEndsAt until when the peer counts as having stalled; in the past if it has not
+ * @param stall the stall that counts longest; null if there was none
  */
-record Setback(long delayNanos, long stallEndsAt, long durationNanos, long endsAt) {
+record Setback(long delayNanos, PeerStall stall, long durationNanos, long endsAt) {
 
     /** A cold peer has to answer in time for this long. */
     static final long COLD_NANOS = 1_000_000_000L;
@@ -24,11 +24,11 @@ record Setback(long delayNanos, long stallEndsAt, long durationNanos, long endsA
 
     private static final int RETURN_STEPS = 8;
 
-    /** Puts the end of a stall far into the past, because another thread may ask with an older reading of the clock. */
-    private static final long NEVER_NANOS = Long.MAX_VALUE / 4;
+    /** @param endsAt until when the stall counts against the peer */
+    record PeerStall(long delayNanos, long endsAt) {}
 
     static Setback ofColdStart(long now) {
-        return new Setback(0, now - NEVER_NANOS, COLD_NANOS, now + COLD_NANOS);
+        return new Setback(0, null, COLD_NANOS, now + COLD_NANOS);
     }
 
     boolean isCold() {
@@ -49,15 +49,16 @@ record Setback(long delayNanos, long stallEndsAt, long durationNanos, long endsA
                     Math.max(durationNanos, Math.min(MAX_RELAPSE_FACTOR * durationNanos, 2 * previous.durationNanos));
         }
         long endsAt = now + durationNanos;
-        Setback latest = new Setback(delayNanos, isStall ? endsAt : now - NEVER_NANOS, durationNanos, endsAt);
+        Setback latest =
+                new Setback(delayNanos, isStall ? new PeerStall(delayNanos, endsAt) : null, durationNanos, endsAt);
         return previous == null ? latest : latest.mergedWith(previous);
     }
 
     /** A stall counts for its own time, whichever of the two setbacks ends later. */
     private Setback mergedWith(Setback other) {
         Setback longer = endsAt - other.endsAt > 0 ? this : other;
-        long lastStallEndsAt = stallEndsAt - other.stallEndsAt > 0 ? stallEndsAt : other.stallEndsAt;
-        return new Setback(longer.delayNanos, lastStallEndsAt, longer.durationNanos, longer.endsAt);
+        boolean keepsOwnStall = other.stall == null || (stall != null && stall.endsAt - other.stall.endsAt > 0);
+        return new Setback(longer.delayNanos, keepsOwnStall ? stall : other.stall, longer.durationNanos, longer.endsAt);
     }
 
     boolean isActive(long now) {
@@ -65,7 +66,7 @@ record Setback(long delayNanos, long stallEndsAt, long durationNanos, long endsA
     }
 
     boolean hasStalled(long now) {
-        return now - stallEndsAt < 0;
+        return stall != null && now - stall.endsAt < 0;
     }
 
     /** Returns true if requests for the partition still avoid the peer. */

@@ -343,7 +343,8 @@ final class WatchedPeer {
             return Optional.empty();
         }
         if (latest.hasStalled(now)) {
-            return Optional.of(new SickPeer(id, SickPeer.Symptom.PAUSED, latest.delayNanos()));
+            return Optional.of(
+                    new SickPeer(id, SickPeer.Symptom.PAUSED, latest.stall().delayNanos()));
         }
         boolean isSlow = lateProbes > 1 && roundTripNanos >= REPORTED_NANOS;
         return isSlow ? Optional.of(new SickPeer(id, SickPeer.Symptom.SLOW, roundTripNanos)) : Optional.empty();
