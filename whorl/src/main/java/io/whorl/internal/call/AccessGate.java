@@ -78,18 +78,20 @@ public final class AccessGate {
     public <R> DataCall<R> restrict(Optional<List<String>> names, DataCall<R> call, List<BucketDefinition> buckets) {
         if (call instanceof DataCall.RegisterCall get
                 && get.operation().reserves()
-                && !mayWriteRegisters(names, buckets)) {
+                && !mayWriteRegisters(names, get.bucket(), buckets)) {
             return (DataCall<R>)
                     new DataCall.RegisterCall(get.bucket(), get.operation().reservingWeakly(), get.options());
         }
         return call;
     }
 
-    private boolean mayWriteRegisters(Optional<List<String>> names, List<BucketDefinition> buckets) {
+    private boolean mayWriteRegisters(
+            Optional<List<String>> names, long reservedBucket, List<BucketDefinition> buckets) {
         return buckets.stream()
+                .filter(bucket -> bucket.options().linearizable())
                 .filter(bucket ->
-                        bucket.options().linearizable() && !bucket.name().startsWith(OWN_BUCKET_PREFIX))
-                .anyMatch(bucket -> denialReason(names, Set.of(Right.WRITE), Optional.of(bucket.name()))
+                        bucket.number() == reservedBucket || !bucket.name().startsWith(OWN_BUCKET_PREFIX))
+                .anyMatch(bucket -> denialReason(names, Set.of(Right.READ, Right.WRITE), Optional.of(bucket.name()))
                         .isEmpty());
     }
 

@@ -145,26 +145,28 @@ class AccessGateTest {
 
     @ParameterizedTest
     @CsvSource({
-        "accounts, RESERVE_TO_READ",
-        "reports, RESERVE_TO_READ",
-        "carts, RESERVE_WEAKLY",
-        "whorl-consumers, RESERVE_WEAKLY"
+        "1, write accounts, RESERVE_TO_READ",
+        "1, 'read,write reports', RESERVE_TO_READ",
+        "1, write reports, RESERVE_WEAKLY",
+        "1, 'read,write carts', RESERVE_WEAKLY",
+        "1, 'read,write whorl-consumers', RESERVE_WEAKLY",
+        "4, 'read,write whorl-consumers', RESERVE_TO_READ"
     })
     void a_reservation_is_weak_unless_the_client_may_write_registers_of_the_application(
-            String writable, GetPurpose granted) {
+            long reservedBucket, String furtherRights, GetPurpose granted) {
         BucketOptions registers = BucketOptions.builder().linearizable().build();
         List<BucketDefinition> buckets = List.of(
                 new BucketDefinition(1, "accounts", registers),
                 new BucketDefinition(2, "carts", OPTIONS),
                 new BucketDefinition(3, "reports", registers),
                 new BucketDefinition(4, "whorl-consumers", registers));
-        AccessGate gate = gate("spiffe://shop/report read accounts", "spiffe://shop/report write " + writable);
+        AccessGate gate = gate("spiffe://shop/report read accounts", "spiffe://shop/report " + furtherRights);
         RegisterOperation get = new RegisterOperation(
                         KEY, RegisterOperationType.GET, GetPurpose.RESERVE_TO_READ.code(), 1, null, false)
                 .withPriority(1);
 
         RegisterCall restricted =
-                (RegisterCall) gate.restrict(CLIENT, new RegisterCall(1, get, REQUEST_OPTIONS), buckets);
+                (RegisterCall) gate.restrict(CLIENT, new RegisterCall(reservedBucket, get, REQUEST_OPTIONS), buckets);
 
         assertThat(restricted.operation().expected()).isEqualTo(granted.code());
     }
