@@ -69,9 +69,7 @@ final class WriteAttribution {
         // The timer of a sweep inherits the cause of the request that has started it, even a read or a put that failed.
         boolean writesNothing = requested
                 && (request.kind == ClientRequestType.GET
-                        || request.kind == ClientRequestType.PUT
-                                && request.ended
-                                && request.outcome == Outcome.NOT_APPLIED);
+                        || request.kind == ClientRequestType.PUT && request.ended && !request.acknowledged);
         if ((!requested || writesNothing)
                 && history.expirationCheck().maySweep(replica.key(key), held)
                 && recordWith(dot, batch).isEmpty()) {
