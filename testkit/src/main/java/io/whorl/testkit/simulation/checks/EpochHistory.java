@@ -43,7 +43,9 @@ public final class EpochHistory {
      */
     private final NavigableMap<Long, SimulatedHost> provisional = new TreeMap<>();
 
-    private int minMembers = Integer.MAX_VALUE;
+    /** By bucket number. While there is no bucket, members join and leave without a move. */
+    private final Map<Long, Integer> minMembers = new TreeMap<>();
+
     private boolean moved;
 
     EpochHistory(ViolationLog violations, ProbeCounters probes) {
@@ -102,7 +104,7 @@ public final class EpochHistory {
         }
         states.keySet().removeAll(withdrawn);
         provisional.keySet().removeAll(withdrawn);
-        minMembers = Integer.MAX_VALUE;
+        minMembers.clear();
         moved = false;
         options.clear();
         states.values().forEach(this::updateSummary);
@@ -120,6 +122,7 @@ public final class EpochHistory {
 
     private void updateSummary(ClusterState state) {
         Layout layout = state.layout();
+        int members = Integer.MAX_VALUE;
         for (int partition = 0; partition < layout.ring().partitions(); partition++) {
             int listed = (int) layout.ring().preferenceList(partition).stream()
                     .filter(node -> state.member(node)
@@ -130,11 +133,12 @@ public final class EpochHistory {
             boolean removesSlot = layout.move(partition)
                     .filter(move -> move.phase() == MovePhase.REMOVING && move.bucket() == 0)
                     .isPresent();
-            minMembers = Math.min(minMembers, Math.max(1, removesSlot ? listed - 1 : listed));
+            members = Math.min(members, Math.max(1, removesSlot ? listed - 1 : listed));
         }
         boolean first = state.equals(states.firstEntry().getValue());
         moved |= !first && (layout.target().isPresent() || !layout.moves().isEmpty());
         for (BucketDefinition bucket : state.buckets()) {
+            minMembers.merge(bucket.number(), members, Math::min);
             List<BucketOptions> optionsHistory = options.computeIfAbsent(bucket.number(), number -> new ArrayList<>());
             if (!optionsHistory.contains(bucket.options())) {
                 optionsHistory.add(bucket.options());
@@ -147,9 +151,9 @@ public final class EpochHistory {
         return moved || options.values().stream().anyMatch(optionsHistory -> optionsHistory.size() > 1);
     }
 
-    /** Returns the smallest number of members over which a partition's slots were ever spread. */
-    public int minMembers() {
-        return minMembers;
+    /** Returns the smallest number of members over which a partition of the bucket was ever spread. */
+    public int minMembers(long bucket) {
+        return minMembers.getOrDefault(bucket, Integer.MAX_VALUE);
     }
 
     /** Returns all options that the bucket has had, in order. */

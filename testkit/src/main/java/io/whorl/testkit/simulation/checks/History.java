@@ -160,9 +160,9 @@ public final class History implements HostObserver {
             return 1;
         }
         ClientRequest request = event.request;
-        int minimum = request.requiredResponses(epochs.minMembers());
+        int minimum = request.requiredResponses(epochs.minMembers(request.bucket.number()));
         for (BucketOptions options : epochs.optionsOf(request.bucket.number())) {
-            EffectiveQuorums slots = EffectiveQuorums.of(options, epochs.minMembers());
+            EffectiveQuorums slots = EffectiveQuorums.of(options, epochs.minMembers(request.bucket.number()));
             minimum = Math.min(minimum, request.quorum == 0 ? slots.writeQuorum() : slots.capped(request.quorum));
         }
         int sinceWrite = epochs.from(request.epoch).stream()

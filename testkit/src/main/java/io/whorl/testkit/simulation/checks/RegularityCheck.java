@@ -110,7 +110,7 @@ public final class RegularityCheck {
                                             write.meetsBucketQuorum(options) && read.meetsBucketQuorum(options))
                     || epochs.overlapOnStableSlots(write, read);
         }
-        int members = epochs.minMembers();
+        int members = epochs.minMembers(read.bucket.number());
         int slots = EffectiveQuorums.of(read.bucket.options(), members).count();
         return read.requiredResponses(members) + write.requiredResponses(members) > slots;
     }

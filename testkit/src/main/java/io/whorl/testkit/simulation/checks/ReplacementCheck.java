@@ -118,7 +118,7 @@ public final class ReplacementCheck {
                                             write.meetsBucketQuorum(options) && other.meetsBucketQuorum(options))
                     || epochs.overlapOnStableSlots(write, other);
         }
-        int members = epochs.minMembers();
+        int members = epochs.minMembers(write.bucket.number());
         return write.requiredResponses(members) + other.requiredResponses(members)
                 > EffectiveQuorums.of(write.bucket.options(), members).count();
     }

@@ -112,7 +112,7 @@ final class ScriptedCalls {
     /** Returns true if the key has always had an odd number of replicas, so that half of them, rounded up, are a majority. */
     boolean haveMajorities(ClientRequest acknowledged) {
         int replicas = bucket.options().replicas();
-        return replicas % 2 == 1 && calls.history().epochs().minMembers() >= replicas
+        return replicas % 2 == 1 && calls.history().epochs().minMembers(bucket.number()) >= replicas
                 || calls.history()
                         .epochs()
                         .stableSlots(acknowledged, firstWrite(acknowledged).epoch)

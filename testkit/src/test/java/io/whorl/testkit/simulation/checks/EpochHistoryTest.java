@@ -2,6 +2,10 @@ package io.whorl.testkit.simulation.checks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.api.BucketOptions;
+import io.whorl.core.ring.Address;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
@@ -95,6 +99,27 @@ class EpochHistoryTest {
         epochs.onStored(voter, next(3));
 
         assertThat(forkViolations()).hasSize(1);
+    }
+
+    @Test
+    void a_bucket_that_is_created_after_a_join_never_had_fewer_members() {
+        ClusterState state = initialState;
+        for (BucketDefinition bucket : initialState.buckets()) {
+            state = store(state, new ClusterChange.DropBucket(bucket.number()));
+        }
+        Member joiner = new Member(new NodeId(2), new Address("joiner", 1), "", 1, Member.MembershipStatus.ACTIVE);
+        state = store(state, new ClusterChange.Admit(joiner, Optional.empty()));
+        state = store(state, new ClusterChange.CreateBucket("late", BucketOptions.defaults()));
+
+        assertThat(epochs.slotsHaveMoved()).isFalse();
+        assertThat(epochs.minMembers(state.bucket("late").orElseThrow().number()))
+                .isEqualTo(2);
+    }
+
+    private ClusterState store(ClusterState state, ClusterChange change) {
+        ClusterState next = state.after(change).state();
+        epochs.onStored(voter, next);
+        return next;
     }
 
     private List<Violation> forkViolations() {
