@@ -17,6 +17,8 @@
 
   <properties>
     <whorl.module.name>io.whorl.transport</whorl.module.name>
+    <!-- The generated messages would make up most of the Javadoc, and take most of its time. -->
+    <excludePackageNames>io.whorl.transport.wire</excludePackageNames>
   </properties>
 
   <dependencies>
