@@ -154,6 +154,7 @@ final class GroupProtocol<K, V> {
      * Takes one step. The first one joins the group, and creates it if needed.
      *
      * @param raisesBarrier whether to begin a new barrier
+     * @param timeoutNanos extended to a lease while the consumers take turns, unless the node is closing
      * @return the group afterwards; empty if it is gone
      * @throws io.whorl.api.WhorlException if a request fails, or if other consumers write first until the timeout
      */
@@ -172,8 +173,10 @@ final class GroupProtocol<K, V> {
 
     private Optional<GroupState> readAndWrite(Intent intent, boolean raisesBarrier, long timeoutNanos) {
         long startedAt = platform.nanoTime();
-        long deadline = startedAt + timeoutNanos;
         boolean reserves = startedAt - reservesUntil < 0;
+        // The turns of the others may take most of a lease. A step that gave up sooner would waste its own turn.
+        boolean awaitsTurn = reserves && intent != Intent.LEAVE_FOR_GOOD;
+        long deadline = startedAt + (awaitsTurn ? Math.max(timeoutNanos, LEASE_NANOS) : timeoutNanos);
         for (GroupSnapshot seen = reserves ? reserve(intent, deadline) : register.read(timeoutNanos); ; ) {
             Optional<GroupState> stored = known == null ? Optional.of(groupToJoin(seen.state())) : seen.state();
             boolean isGone = known != null
