@@ -1,9 +1,12 @@
 package io.whorl.testkit;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.Subscription;
+import io.whorl.support.CapturedLog;
 import io.whorl.testkit.simulation.product.ProgressLoad;
 import io.whorl.testkit.simulation.product.ProgressLoad.AppInstance;
 import io.whorl.testkit.simulation.product.ProgressLoad.DistantPart;
@@ -13,22 +16,30 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.api.Test;
 
 /** Tests a group in which a turn of every consumer takes most of a lease. The load fails if a call does. */
 @Tag("slow")
-@Tag("background")
 class DistantGroupTest {
     /** About ten turns of each of the seven consumers. */
     private static final Duration LIMIT = Duration.ofSeconds(60);
 
     private final Map<Integer, Subscription> subscriptions = new TreeMap<>();
 
-    @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
-    void every_consumer_becomes_current_although_it_waits_long_for_its_turns(int seed) {
-        VirtualTime.run(seed, world -> {
+    /** A step that begins without a reservation has the usual timeout, and may fail. A consumer tries one every minute. */
+    @Test
+    void the_steps_of_a_consumer_outlast_the_turns_of_the_others() {
+        try (CapturedLog log = new CapturedLog()) {
+            runGroup();
+
+            assertThat(log.text().lines())
+                    .filteredOn(line -> line.contains("cannot reach the group's register"))
+                    .hasSizeLessThanOrEqualTo(3 * subscriptions.size());
+        }
+    }
+
+    private void runGroup() {
+        VirtualTime.run(world -> {
             LoadLayout layout = new LoadLayout(4, 3, DistantPart.ALL_NODES, Duration.ofMillis(300));
             ProgressLoad load = new ProgressLoad(
                     world, layout, whorl -> consume(whorl, "first").close());
