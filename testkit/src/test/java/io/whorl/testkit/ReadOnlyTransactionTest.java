@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** Tests on virtual time bodies that only read, and are so slow that each run loses its reservations to a writer. */
+/** Tests on virtual time bodies that only read, and are so slow that each run meets a writer. */
 class ReadOnlyTransactionTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -45,6 +45,10 @@ class ReadOnlyTransactionTest {
             }
             return null;
         });
+    }
+
+    private void workFor(Duration time) {
+        world.home().platform().join(world.spawn("report", () -> world.sleep(time)));
     }
 
     private long read(Transaction tx, String key) {
@@ -82,7 +86,7 @@ class ReadOnlyTransactionTest {
             transact(tx -> {
                 long sum = read(tx, "head") + read(tx, "copy-0");
                 log.update("head", head -> head.orElseThrow() + 1);
-                world.home().platform().join(world.spawn("report", () -> world.sleep(Duration.ofSeconds(7))));
+                workFor(Duration.ofSeconds(7));
                 return sum;
             });
 
@@ -124,6 +128,35 @@ class ReadOnlyTransactionTest {
             });
 
             assertThat(entry).isEqualTo(3);
+        });
+    }
+
+    @Test
+    void a_body_that_is_slow_after_reading_a_new_register_makes_no_change_fail() {
+        run(() -> {
+            transact(tx -> {
+                long newest = read(tx, "entry-" + read(tx, "head"));
+                log.update("head", head -> head.orElseThrow() + 1);
+                workFor(Duration.ofSeconds(7));
+                return newest;
+            });
+
+            assertThat(runs).isEqualTo(3);
+        });
+    }
+
+    @Test
+    void a_body_that_is_slow_before_reading_a_new_register_keeps_its_reservations() {
+        run(() -> {
+            long beyondHead = transact(tx -> {
+                long head = read(tx, "head");
+                world.spawn("writer", this::append);
+                workFor(Duration.ofSeconds(7));
+                return read(tx, "entry-" + (head + 1));
+            });
+
+            assertThat(beyondHead).isZero();
+            assertThat(runs).isEqualTo(3);
         });
     }
 

@@ -13,14 +13,14 @@ import io.whorl.support.Waits;
 import io.whorl.transport.tls.TestAuthority;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the transaction of a client without the right to write commits, and makes no change fail. */
+/** Tests that the transaction of a client without the right to write commits, however busy the writers are. */
 @Tag("slow")
 class ReservationAccessTest {
     private static WhorlBuilder builder(TestAuthority authority, String name) {
@@ -31,7 +31,7 @@ class ReservationAccessTest {
     }
 
     @Test
-    void changes_overtake_the_reservations_of_a_reader_which_commits_nevertheless(@TempDir Path directory) {
+    void a_slow_reader_commits_although_each_run_reads_new_registers_and_meets_a_change(@TempDir Path directory) {
         TestAuthority authority = new TestAuthority(directory, "bank");
         Path access = authority.write("access", "report read accounts");
         try (Whorl node = builder(authority, "node")
@@ -45,29 +45,25 @@ class ReservationAccessTest {
             Registers<String, Long> accounts = node.registers("accounts", Codec.utf8(), Codec.int64());
             Registers<String, Long> readOnly = report.registers("accounts", Codec.utf8(), Codec.int64());
 
-            LoadPacer pacer = new LoadPacer(Duration.ofMillis(500));
-            AtomicBoolean isOvertaken = new AtomicBoolean();
-            AtomicInteger runs = new AtomicInteger();
+            LoadPacer pacer = new LoadPacer(Duration.ofMillis(200));
+            List<CompletableFuture<?>> changes = new ArrayList<>();
 
-            long seen = report.transact(tx -> {
-                long balance = tx.get(readOnly, "alice").orElse(0L);
-                tx.get(readOnly, "bob");
-                if (runs.incrementAndGet() <= 3) {
-                    // After two conflicts, the third change meets a reservation.
-                    CompletableFuture<?> change = accounts.async().update("alice", old -> old.orElse(0L) + 1);
-                    for (int i = 0; !change.isDone() && i < 90; i++) {
-                        tx.get(readOnly, "other-" + runs + "-" + i); // keeps the body from counting as stalled
-                        pacer.afterRequest();
-                    }
-                    isOvertaken.set(change.isDone());
-                    change.join();
-                    tx.get(readOnly, "last-" + runs); // no snapshot has this register
+            boolean wasOvertaken = report.transact(tx -> {
+                tx.get(readOnly, "alice");
+                CompletableFuture<?> change = accounts.async().update("alice", old -> old.orElse(0L) + 1);
+                changes.add(change);
+                for (int i = 0; !change.isDone() && i < 25; i++) {
+                    tx.get(readOnly, "other-" + changes.size() + "-" + i); // keeps the body from counting as stalled
+                    pacer.afterRequest();
                 }
-                return balance;
+                boolean isOvertaken = change.isDone();
+                tx.get(readOnly, "last-" + changes.size()); // no snapshot has this register
+                return isOvertaken;
             });
 
-            assertThat(seen).isEqualTo(3);
-            assertThat(isOvertaken).isTrue();
+            changes.forEach(CompletableFuture::join);
+            assertThat(wasOvertaken).isFalse();
+            assertThat(accounts.asMap().get("alice")).isEqualTo(changes.size());
 
             long seenDespiteChanges = report.transact(tx -> {
                 long balance = tx.get(readOnly, "alice").orElseThrow();
@@ -75,7 +71,7 @@ class ReservationAccessTest {
                 return balance + tx.get(readOnly, "bob").orElse(0L);
             });
 
-            assertThat(seenDespiteChanges).isEqualTo(4);
+            assertThat(seenDespiteChanges).isEqualTo(changes.size() + 1);
         }
     }
 }

@@ -26,8 +26,6 @@ public enum GetPurpose {
     RENEW(6),
     /** Ends a reservation. The response has no result. */
     RELEASE(7),
-    /** Like {@link #RESERVE_TO_READ}, for a client that may write no register. It makes no change fail. */
-    RESERVE_WEAKLY(8),
     /**
      * Reserves the register for a transaction that changes it. The caller adds milliseconds to the code, for which the
      * reservation lasts if the get loses its priority on a node of an older release.
@@ -45,11 +43,6 @@ public enum GetPurpose {
     /** Returns the value of {@code expected} that stands for this purpose. */
     public long code() {
         return code;
-    }
-
-    /** Returns true if the get reserves its register. */
-    boolean reserves() {
-        return this == RESERVE_TO_READ || this == RESERVE_WEAKLY || this == RESERVE_TO_CHANGE;
     }
 
     /** Returns true if the get only extends or ends a reservation. */

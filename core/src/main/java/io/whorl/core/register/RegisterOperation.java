@@ -85,17 +85,6 @@ public record RegisterOperation(
         return GetPurpose.of(type, expected) == GetPurpose.NEEDS_AGE;
     }
 
-    /** Returns true if this is a get that reserves the register. */
-    public boolean reserves() {
-        return GetPurpose.of(type, expected).reserves();
-    }
-
-    /** Returns this get, with a reservation that yields to changes. */
-    public RegisterOperation reservingWeakly() {
-        return new RegisterOperation(key, type, GetPurpose.RESERVE_WEAKLY.code(), operationId, value, maybeSent)
-                .withPriority(priority);
-    }
-
     /** Returns true if this is a get that only extends or ends a reservation. */
     public boolean maintainsReservation() {
         return priority != 0 && GetPurpose.of(type, expected).maintainsReservation();

@@ -32,9 +32,6 @@ import java.util.function.Consumer;
  *       next plain change overtakes the younger transactions, so that they cannot starve its caller.
  * </ul>
  *
- * <p>A client that may write no register gets a <em>weak</em> reservation. A transaction ignores it after half
- * of its own timeout, and a plain change ends it after a quarter.
- *
  * <p>A reservation ends when its transaction changes the register or releases it, or when it is not renewed. It only delays
  * requests and fails attempts, so safety does not depend on it, and a new writer starts without reservations.
  *
@@ -44,9 +41,6 @@ import java.util.function.Consumer;
 public final class RegisterReservations {
     /** The priority of a transaction that has reserved nothing. */
     public static final long YOUNGEST = Long.MAX_VALUE;
-
-    /** A priority is the cluster's time in milliseconds, followed by this many random bits that break ties. */
-    public static final int RANDOM_BITS = 20;
 
     /** A reservation ends if it is not renewed for this long, because its caller may have died. */
     public static final long LEASE_NANOS = 1_000_000_000L;
@@ -59,8 +53,6 @@ public final class RegisterReservations {
 
     private static final long NO_PRIORITY = 0;
 
-    private static final long MAX_WEAK_WAIT_NANOS = MAX_WAIT_NANOS / 2;
-
     private final RegisterContext context;
     private final Map<ByteKey, ReservedRegister> registers = new TreeMap<>();
 
@@ -72,7 +64,7 @@ public final class RegisterReservations {
     void admit(RegisterWriterRequest request, Runnable execute, Consumer<RegisterWriterResponse> respond) {
         GetPurpose purpose = GetPurpose.of(request.type(), request.expected());
         boolean hasPriority = request.priority() != NO_PRIORITY;
-        if (purpose == GetPurpose.RESERVE_TO_CHANGE || hasPriority && purpose.reserves()) {
+        if (purpose == GetPurpose.RESERVE_TO_CHANGE || hasPriority && purpose == GetPurpose.RESERVE_TO_READ) {
             registers
                     .computeIfAbsent(new ByteKey(request.key()), ReservedRegister::new)
                     .onReserve(request, purpose, execute, respond);
@@ -128,11 +120,7 @@ public final class RegisterReservations {
         long arrival;
 
         boolean isExclusive;
-        boolean isWeak;
         long endsAt;
-
-        /** From this time on, the transaction ignores weak reservations. */
-        long passesWeakAt;
     }
 
     private static final class WaitingRequest {
@@ -177,21 +165,16 @@ public final class RegisterReservations {
                 reservation = new Reservation();
                 reservation.arrival = arrivals++;
                 reservation.endsAt = context.now() + leaseNanos(request);
-                reservation.passesWeakAt = context.now() + weakWaitNanos(request);
                 byPriority.put(priority, reservation);
                 scheduleExpiry(priority, reservation);
             } else if (priority != NO_PRIORITY) {
                 renew(priority);
             }
             reservation.isExclusive = isExclusive;
-            reservation.isWeak = purpose == GetPurpose.RESERVE_WEAKLY;
             // The sender repeats a rejected get, and the reservation keeps its place meanwhile.
             WaitingRequest get = new WaitingRequest(
                     false, () -> byPriority.containsKey(priority) && hasOlderRival(priority, isExclusive), execute);
             executeOrHold(get, request.timeoutNanos(), () -> respond.accept(rejection(request)));
-            if (isExclusive) {
-                passWeakWhenDue(get, reservation);
-            }
         }
 
         private long leaseNanos(RegisterWriterRequest request) {
@@ -205,58 +188,12 @@ public final class RegisterReservations {
             if (priority > NO_PRIORITY) {
                 for (Reservation older :
                         byPriority.subMap(NO_PRIORITY, false, priority, false).values()) {
-                    if ((isExclusive || older.isExclusive) && !yields(older, priority)) {
+                    if (isExclusive || older.isExclusive) {
                         return true;
                     }
                 }
             }
             return false;
-        }
-
-        /** A transaction of an older release cannot wait for its turn, so a weak reservation never rejects its retry. */
-        private boolean yields(Reservation older, long priority) {
-            if (!older.isWeak) {
-                return false;
-            }
-            Reservation own = byPriority.get(priority);
-            return own == null ? byPriority.containsKey(NO_PRIORITY) : context.now() - own.passesWeakAt >= 0;
-        }
-
-        /**
-         * A transaction may meet weak reservations on many registers, so the half of its timeout counts from its start. The
-         * other half suffices for any transaction that has time for two attempts.
-         */
-        private long weakWaitNanos(RegisterWriterRequest request) {
-            if (request.priority() == NO_PRIORITY) {
-                return request.timeoutNanos() / 4;
-            }
-            long ageMillis = context.estimatedClusterMillis() - (request.priority() >> RANDOM_BITS);
-            long ageNanos = Math.max(0, Math.min(ageMillis, request.timeoutNanos() / 1_000_000)) * 1_000_000;
-            return (request.timeoutNanos() - ageNanos) / 2;
-        }
-
-        /** Needs a timer even without a weak reservation, because one may arrive during the wait. */
-        private void passWeakWhenDue(WaitingRequest get, Reservation own) {
-            long delayNanos = own.passesWeakAt - context.now();
-            if (get.timeout != null && delayNanos > 0 && delayNanos < MAX_WAIT_NANOS) {
-                context.schedule(delayNanos, () -> {
-                    if (waiting.contains(get)) {
-                        own.passesWeakAt = context.now();
-                        resume(false);
-                    }
-                });
-            }
-        }
-
-        private void dropWeakWhenDue(WaitingRequest change, RegisterWriterRequest request) {
-            if (change.timeout != null && byPriority.values().stream().anyMatch(found -> found.isWeak)) {
-                context.schedule(Math.min(MAX_WEAK_WAIT_NANOS, weakWaitNanos(request)), () -> {
-                    if (waiting.contains(change)) {
-                        byPriority.values().removeIf(found -> found.isWeak);
-                        onReleased();
-                    }
-                });
-            }
         }
 
         void onPrepare(RegisterWriterRequest request, Runnable execute, Consumer<RegisterWriterResponse> respond) {
@@ -294,13 +231,12 @@ public final class RegisterReservations {
                                 : hasOlderRival(request.priority(), true));
                 WaitingRequest change = new WaitingRequest(true, mustWait, execute);
                 executeOrHold(change, request.timeoutNanos() / 4 * 3, () -> {
-                    if (byPriority.tailMap(NO_PRIORITY, false).values().stream().allMatch(found -> found.isWeak)) {
+                    if (byPriority.tailMap(NO_PRIORITY, false).isEmpty()) {
                         execute.run();
                     } else {
                         respond.accept(rejection(request));
                     }
                 });
-                dropWeakWhenDue(change, request);
             }
         }
 
@@ -339,10 +275,6 @@ public final class RegisterReservations {
 
         void release(long priority) {
             byPriority.remove(priority);
-            onReleased();
-        }
-
-        private void onReleased() {
             if (byPriority.isEmpty()) {
                 registers.remove(key);
             }

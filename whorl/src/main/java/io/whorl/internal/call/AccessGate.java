@@ -19,9 +19,6 @@ import java.util.function.Supplier;
  * rights listed there, even if its certificate also has a member's name.
  */
 public final class AccessGate {
-    /** A consumer or a mirror writes its position to such a bucket, although it only reads the application's data. */
-    private static final String OWN_BUCKET_PREFIX = "whorl-";
-
     private final Predicate<List<String>> members;
     private final Supplier<AccessTable> table;
 
@@ -68,31 +65,6 @@ public final class AccessGate {
                         && TransactionBucket.isGate(register.operation().key())
                 ? denialReason(names, Set.of(Right.OPERATE), Optional.empty())
                 : Optional.of(TransactionBucket.RESERVED);
-    }
-
-    /**
-     * Returns a permitted call as it may be executed. A reservation can make changes fail, so a client that may write no register
-     * gets only weak ones. Its transactions can commit from a snapshot instead.
-     */
-    @SuppressWarnings("unchecked") // the result has the class of the call
-    public <R> DataCall<R> restrict(Optional<List<String>> names, DataCall<R> call, List<BucketDefinition> buckets) {
-        if (call instanceof DataCall.RegisterCall get
-                && get.operation().reserves()
-                && !mayWriteRegisters(names, get.bucket(), buckets)) {
-            return (DataCall<R>)
-                    new DataCall.RegisterCall(get.bucket(), get.operation().reservingWeakly(), get.options());
-        }
-        return call;
-    }
-
-    private boolean mayWriteRegisters(
-            Optional<List<String>> names, long reservedBucket, List<BucketDefinition> buckets) {
-        return buckets.stream()
-                .filter(bucket -> bucket.options().linearizable())
-                .filter(bucket ->
-                        bucket.number() == reservedBucket || !bucket.name().startsWith(OWN_BUCKET_PREFIX))
-                .anyMatch(bucket -> denialReason(names, Set.of(Right.READ, Right.WRITE), Optional.of(bucket.name()))
-                        .isEmpty());
     }
 
     private Optional<String> denialReason(Optional<List<String>> names, Set<Right> rights, Optional<String> bucket) {

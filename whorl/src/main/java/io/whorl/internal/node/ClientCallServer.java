@@ -163,12 +163,10 @@ final class ClientCallServer {
             if (call.newestTimestamp() != 0) {
                 observeTimestamp.accept(call.newestTimestamp());
             }
-            DataCall<R> permitted =
-                    gate.restrict(incoming.client.names(), call, state.get().buckets());
             DataCall<R> translated = incoming.client.level() >= ClusterLevel.LATEST
-                    ? permitted
+                    ? call
                     : translate(
-                            permitted,
+                            call,
                             incoming.client,
                             name -> state.get().bucket(name).map(BucketDefinition::options));
             long nanos = Math.max(1, incoming.deadline - platform.nanoTime());

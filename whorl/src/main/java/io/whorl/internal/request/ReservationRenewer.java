@@ -1,7 +1,5 @@
 package io.whorl.internal.request;
 
-import static io.whorl.core.register.RegisterReservations.RANDOM_BITS;
-
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.GetPurpose;
@@ -23,6 +21,9 @@ import java.util.TreeMap;
 public final class ReservationRenewer {
     /** The interval between renewals. */
     public static final long RENEWAL_NANOS = RegisterReservations.LEASE_NANOS / 4;
+
+    /** A priority is the cluster's time in milliseconds, followed by this many random bits that break ties. */
+    private static final int RANDOM_BITS = 20;
 
     private static final long MAX_MILLIS = (Long.MAX_VALUE >> RANDOM_BITS) - 1;
 

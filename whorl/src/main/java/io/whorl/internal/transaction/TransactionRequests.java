@@ -62,6 +62,11 @@ final class TransactionRequests implements AutoCloseable {
     /** The time that the requests of the current run have taken. */
     private long requestNanos;
 
+    private long runStartedAt;
+
+    /** The time that the current run has spent outside of requests, up to its last read. */
+    private long bodyNanosUntilLastRead;
+
     TransactionRequests(RequestDispatcher requests, long timeoutNanos) {
         this.requests = requests;
         this.platform = requests.platform();
@@ -95,6 +100,9 @@ final class TransactionRequests implements AutoCloseable {
 
     /** Reads the registers for the body. The bound of an absent register is as high as possible, for the sake of its commit. */
     void read(List<UsedRegister> registers) {
+        if (!registers.isEmpty()) {
+            bodyNanosUntilLastRead = platform.nanoTime() - runStartedAt - requestNanos;
+        }
         List<RegisterResult> results;
         if (reservations == null) {
             results = get(registers, register -> plainGet(register, GetPurpose.NEEDS_BOUND));
@@ -123,9 +131,18 @@ final class TransactionRequests implements AutoCloseable {
         }
     }
 
+    /** Lets the reservations of the next run expire if its body goes on for long after its last read. */
+    void reserveOnlyUntilLastRead() {
+        if (reservations != null) {
+            reservations.expectBodyOf(bodyNanosUntilLastRead);
+        }
+    }
+
     /** Records that a run of the body begins. */
     void onRun() {
+        runStartedAt = platform.nanoTime();
         requestNanos = 0;
+        bodyNanosUntilLastRead = 0;
     }
 
     /** Releases the reservations. */

@@ -48,8 +48,13 @@ final class TransactionReservations {
                 .collect(Collectors.toSet());
         // An older writer would hold back the plain change that commits a transaction on one register.
         unrenewedMillis = used.size() == 1 ? 1 : Math.max(MIN_UNRENEWED_MILLIS, 4 * attemptNanos / 1_000_000);
-        maxIdleNanos = ReservationRenewer.RENEWAL_NANOS + 2 * bodyNanos;
+        expectBodyOf(bodyNanos);
         renewer.retain(used.stream().map(UsedRegister::address).toList());
+    }
+
+    /** Sets the time for which the body is expected to need its reservations, apart from its requests. */
+    void expectBodyOf(long nanos) {
+        maxIdleNanos = ReservationRenewer.RENEWAL_NANOS + 2 * nanos;
     }
 
     /** Records that the caller is about to send {@linkplain #reservingGet gets} for the registers. */

@@ -35,7 +35,7 @@ public final class TransactionRunner {
     private TransactionRunner(Platform platform, TransactionRequests requests) {
         this.platform = platform;
         this.requests = requests;
-        this.snapshot = new TransactionSnapshot(platform, requests);
+        this.snapshot = new TransactionSnapshot(requests);
     }
 
     /** Runs a transaction on the calling thread. It counts as one update in the request metrics, and its reads as gets. */

@@ -2,7 +2,6 @@ package io.whorl.internal.transaction;
 
 import io.whorl.api.Transaction;
 import io.whorl.core.transaction.RegisterAddress;
-import io.whorl.internal.platform.Platform;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -18,16 +17,12 @@ import java.util.stream.Stream;
  * <p>The snapshot is empty unless the previous run has only read. Confined to the transaction's thread.
  */
 final class TransactionSnapshot {
-    private static final int TRIES_BETWEEN_PAUSES = 3;
-
-    private final Platform platform;
     private final TransactionRequests requests;
     private final Map<RegisterAddress, UsedRegister> registers = new TreeMap<>();
     private int readOnlyConflicts;
     private boolean isExtensible;
 
-    TransactionSnapshot(Platform platform, TransactionRequests requests) {
-        this.platform = platform;
+    TransactionSnapshot(TransactionRequests requests) {
         this.requests = requests;
     }
 
@@ -51,6 +46,9 @@ final class TransactionSnapshot {
         // Extending helps a body that is slow after its last read, but doubles the time of its reads. So the runs take
         // turns.
         isExtensible = ++readOnlyConflicts % 2 == 0;
+        if (isExtensible) {
+            requests.reserveOnlyUntilLastRead();
+        }
         take(List.copyOf(registers.values()));
         if (readOnlyConflicts == 1) {
             // Most bodies read the same registers again, and need not hold up their writers.
@@ -58,22 +56,11 @@ final class TransactionSnapshot {
         }
     }
 
-    /**
-     * Reads the registers until a second read confirms them all. Rivals that have waited long for a weak reservation pass it,
-     * one after another. A pause lets them finish, so that the next try meets only rivals that can still wait.
-     */
+    /** Reads the registers until a second read confirms them all. Older transactions can still change them in between. */
     private void take(List<UsedRegister> all) {
-        while (true) {
-            long startedAt = platform.nanoTime();
-            for (int tries = 0; tries < TRIES_BETWEEN_PAUSES; tries++) {
-                requests.read(all);
-                if (requests.validate(all)) {
-                    return;
-                }
-            }
-            requests.releaseReservations();
-            requests.pause(Math.max(1, Math.min(platform.nanoTime() - startedAt, requests.remainingNanos() / 4)));
-        }
+        do {
+            requests.read(all);
+        } while (!requests.validate(all));
     }
 
     Optional<UsedRegister> find(RegisterAddress address) {

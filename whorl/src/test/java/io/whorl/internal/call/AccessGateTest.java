@@ -10,7 +10,6 @@ import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
-import io.whorl.core.register.GetPurpose;
 import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.register.RegisterRange;
 import io.whorl.core.ring.Address;
@@ -65,7 +64,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -141,34 +139,6 @@ class AccessGateTest {
                 .map(right -> "spiffe://shop/report " + AccessTable.text(right)
                         + (right == Right.READ || right == Right.WRITE ? " " + bucket : ""))
                 .toArray(String[]::new));
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "1, write accounts, RESERVE_TO_READ",
-        "1, 'read,write reports', RESERVE_TO_READ",
-        "1, write reports, RESERVE_WEAKLY",
-        "1, 'read,write carts', RESERVE_WEAKLY",
-        "1, 'read,write whorl-consumers', RESERVE_WEAKLY",
-        "4, 'read,write whorl-consumers', RESERVE_TO_READ"
-    })
-    void a_reservation_is_weak_unless_the_client_may_write_registers_of_the_application(
-            long reservedBucket, String furtherRights, GetPurpose granted) {
-        BucketOptions registers = BucketOptions.builder().linearizable().build();
-        List<BucketDefinition> buckets = List.of(
-                new BucketDefinition(1, "accounts", registers),
-                new BucketDefinition(2, "carts", OPTIONS),
-                new BucketDefinition(3, "reports", registers),
-                new BucketDefinition(4, "whorl-consumers", registers));
-        AccessGate gate = gate("spiffe://shop/report read accounts", "spiffe://shop/report " + furtherRights);
-        RegisterOperation get = new RegisterOperation(
-                        KEY, RegisterOperationType.GET, GetPurpose.RESERVE_TO_READ.code(), 1, null, false)
-                .withPriority(1);
-
-        RegisterCall restricted =
-                (RegisterCall) gate.restrict(CLIENT, new RegisterCall(reservedBucket, get, REQUEST_OPTIONS), buckets);
-
-        assertThat(restricted.operation().expected()).isEqualTo(granted.code());
     }
 
     @Test

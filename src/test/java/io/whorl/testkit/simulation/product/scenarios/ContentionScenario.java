@@ -5,6 +5,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Registers;
 import io.whorl.api.Transaction;
 import io.whorl.api.WhorlException;
+import io.whorl.internal.platform.Platform;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.product.Scenario;
@@ -28,6 +29,9 @@ public final class ContentionScenario implements Scenario {
     /** A call may wait for one attempt of each other caller, and an attempt takes up to about 20 round trips. */
     private static final int TIMEOUT_ROUND_TRIPS = 250;
 
+    /** On a slow network, this work outlasts a reservation that is not renewed. */
+    private static final int REPORT_ROUND_TRIPS = 10;
+
     private static final int CALLS_PER_CALLER = 3;
 
     /** The register that plain updates change all the time. The accounts have the keys from 0. */
@@ -40,6 +44,8 @@ public final class ContentionScenario implements Scenario {
         INTEREST,
         /** Reads all accounts, and writes nothing. */
         AUDIT,
+        /** Reads the rate, works for a while, and then reads a register that depends on the rate. Writes nothing. */
+        REPORT,
         /** A transfer that also reads the rate. */
         EXCHANGE,
         /** A transaction on one account. */
@@ -52,6 +58,7 @@ public final class ContentionScenario implements Scenario {
 
     private World world;
     private Duration timeout;
+    private Duration reportWork;
     private List<Integer> accounts;
     private int unfinishedCallers;
 
@@ -65,6 +72,7 @@ public final class ContentionScenario implements Scenario {
         SplitMixRandom random = world.random("rivals");
         accounts = IntStream.range(0, 2 + random.below(11)).boxed().toList();
         timeout = roundTrip.multipliedBy(TIMEOUT_ROUND_TRIPS).plusSeconds(5);
+        reportWork = roundTrip.multipliedBy(REPORT_ROUND_TRIPS);
         SimulatedCluster cluster = world.cluster("simulated")
                 .nodes(3 + random.below(3))
                 .without(EnumSet.allOf(FaultClass.class))
@@ -137,6 +145,12 @@ public final class ContentionScenario implements Scenario {
                     world.fail(Checker.NOT_LINEARIZABLE, "transfers have changed the sum of the accounts by " + sum);
                 }
             }
+            case REPORT ->
+                whorl.transact(timeout, tx -> {
+                    long rate = tx.get(bank, RATE).orElse(0L);
+                    Platform.of(whorl).parkNanos(this, reportWork.toNanos());
+                    return tx.get(bank, RATE - 1 - (int) rate);
+                });
             case SET_RATE -> bank.update(RATE, rate -> rate.orElse(0L) + 1);
             case READ -> bank.getAll(accounts);
         }
