@@ -58,6 +58,7 @@ public sealed interface RegisterMessage extends Message {
      * @param record the record to store or delete, or a digest; otherwise null
      * @param deferrable true if no caller waits for the response, so that it may wait for a sync that other work causes.
      *     Older releases ignore it
+     * @param newChange true if the writer has just made the record to store, and false if it copies one. Older releases ignore it
      */
     record RegisterReplicaRequest(
             long request,
@@ -68,17 +69,19 @@ public sealed interface RegisterMessage extends Message {
             RegisterReplicaAction task,
             byte[] key,
             RegisterRecord record,
-            boolean deferrable)
+            boolean deferrable,
+            boolean newChange)
             implements RegisterMessage {
         /** Returns this request as one for which no caller waits. */
         public RegisterReplicaRequest asDeferrable() {
-            return new RegisterReplicaRequest(request, replica, changed, term, swept, task, key, record, true);
+            return new RegisterReplicaRequest(
+                    request, replica, changed, term, swept, task, key, record, true, newChange);
         }
 
         /** Returns this request with another action and record. */
         public RegisterReplicaRequest with(RegisterReplicaAction otherTask, RegisterRecord otherRecord) {
             return new RegisterReplicaRequest(
-                    request, replica, changed, term, swept, otherTask, key, otherRecord, deferrable);
+                    request, replica, changed, term, swept, otherTask, key, otherRecord, deferrable, newChange);
         }
 
         @Override
@@ -114,6 +117,7 @@ public sealed interface RegisterMessage extends Message {
      * @param listed in a listing, the next registers in key order
      * @param more true if more registers follow those listed
      * @param ageNanos a lower bound on how long the replica has had the value that was read, or 0 if unknown
+     * @param ageComplete true if that age counts from the change that wrote the value
      */
     record RegisterReplicaResponse(
             long request,
@@ -125,7 +129,8 @@ public sealed interface RegisterMessage extends Message {
             RegisterRecord record,
             List<ListedRegister> listed,
             boolean more,
-            long ageNanos)
+            long ageNanos,
+            boolean ageComplete)
             implements RegisterMessage {
         public RegisterReplicaResponse {
             listed = List.copyOf(listed);

@@ -222,7 +222,7 @@ final class RegisterExecution implements WriterTask {
 
     private void commit(TermWriter.KnownVersion previous, RegisterRecord record, Runnable onCommitted) {
         long previousVersion = writer.lastChange(previous);
-        writer.poll(RegisterReplicaAction.STORE, request.key(), record, chooseDeferringReplicas(), poll -> {
+        writer.storeChange(request.key(), record, chooseDeferringReplicas(), poll -> {
             if (!poll.isMajority()) {
                 return false;
             }

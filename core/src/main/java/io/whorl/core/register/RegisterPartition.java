@@ -329,6 +329,7 @@ final class RegisterPartition {
     }
 
     private RegisterReplicaResponse rejection(RegisterReplicaRequest request, RegisterReplicaStatus verdict) {
-        return new RegisterReplicaResponse(request.request(), id, verdict, Term.NONE, 0, 0, null, List.of(), false, 0);
+        return new RegisterReplicaResponse(
+                request.request(), id, verdict, Term.NONE, 0, 0, null, List.of(), false, 0, false);
     }
 }

@@ -64,6 +64,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
 
     private Set<NodeId> needingValue = Collections.emptySet();
     private Set<NodeId> deferring = Collections.emptySet();
+    private boolean isNewChange;
 
     /**
      * @param isEnough called after each response and each retry until it returns true; it may start the next step
@@ -95,7 +96,16 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
             byte[] key,
             RegisterRecord record) {
         request = new RegisterReplicaRequest(
-                context.requests().add(this), id, slots.slotsEpoch(), term, purgedVersion, task, key, record, false);
+                context.requests().add(this),
+                id,
+                slots.slotsEpoch(),
+                term,
+                purgedVersion,
+                task,
+                key,
+                record,
+                false,
+                isNewChange);
         if (task == RegisterReplicaAction.STORE_DIGEST) {
             digestRequest = request.with(task, RecordDigests.of(record));
             request = request.with(RegisterReplicaAction.STORE, record);
@@ -110,6 +120,11 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     /** Lets these replicas wait for a later sync, unless the request has to be repeated. Call before {@link #begin}. */
     void allowToDefer(Set<NodeId> nodes) {
         deferring = nodes;
+    }
+
+    /** Tells the replicas that the record has just been made. Call before {@link #begin}. */
+    void markAsNewChange() {
+        isNewChange = true;
     }
 
     private void send(NodeId replicaNode) {
@@ -315,14 +330,17 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         }
         long stored = 0;
         long committed = 0;
+        boolean complete = false;
         for (NodeId replica : responses.keySet()) {
             long age = ageAt(replica, record);
             stored = Math.max(stored, age);
+            RegisterReplicaResponse response = responses.get(replica);
+            complete |= response.ageComplete() && record.isSameChange(response.record());
             if (age > committed && isMajorityOf(other -> ageAt(other, record) >= age)) {
                 committed = age;
             }
         }
-        return new RegisterAge(stored, committed);
+        return new RegisterAge(stored, committed, complete);
     }
 
     private long ageAt(NodeId replica, RegisterRecord record) {

@@ -238,6 +238,7 @@ final class RegisterReplica {
             }
             Term recordTerm = request.record().term(); // above the requester's term only during a RegisterSalvage
             store(recordTerm.compareTo(term) > 0 ? recordTerm : term, purgedVersion, request.key(), request.record());
+            startAge(request);
         } else if (request.task() == RegisterReplicaAction.FORGET
                 && current != null
                 && RegisterRecord.same(current, request.record())) {
@@ -284,13 +285,14 @@ final class RegisterReplica {
             promise = next;
             changes++;
         }
+    }
+
+    private void startAge(RegisterReplicaRequest store) {
         PlantedBugs bugs = context.bugs();
         if (bugs.has(PlantedBug.AGE_KEPT_ON_CHANGE)) {
             return;
         }
-        if (record != null) {
-            ages.onStored(key, record, context.now());
-        }
+        ages.onStored(store.key(), store.record(), store.newChange(), context.now());
     }
 
     /** Stops the node rather than let an acceptor go back on its word, which could choose two values for one version. */
@@ -327,12 +329,22 @@ final class RegisterReplica {
             return !more[0];
         });
         return new RegisterReplicaResponse(
-                request.request(), id, verdict, promised(), promise.swept(), promise.high(), null, page, more[0], 0);
+                request.request(),
+                id,
+                verdict,
+                promised(),
+                promise.swept(),
+                promise.high(),
+                null,
+                page,
+                more[0],
+                0,
+                false);
     }
 
     private RegisterReplicaResponse response(
             RegisterReplicaRequest request, RegisterReplicaStatus verdict, RegisterRecord record) {
-        long age = record == null || record.isRemoved() ? 0 : ages.ageNanos(request.key(), context.now());
+        boolean hasValue = record != null && !record.isRemoved();
         return new RegisterReplicaResponse(
                 request.request(),
                 id,
@@ -343,6 +355,7 @@ final class RegisterReplica {
                 record,
                 List.of(),
                 false,
-                age);
+                hasValue ? ages.ageNanos(request.key(), context.now()) : 0,
+                hasValue && ages.isComplete(request.key()));
     }
 }

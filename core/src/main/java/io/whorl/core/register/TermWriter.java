@@ -13,7 +13,6 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.ByteKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -210,12 +209,13 @@ final class TermWriter {
      */
     void purge(ByteKey key, RegisterRecord tombstone) {
         onPurged(key, tombstone.version());
-        poll(
+        RegisterPoll forget = openPoll(
                 RegisterReplicaAction.FORGET,
                 key.bytes(),
                 tombstone,
-                slots.replicaNodes(),
                 poll -> poll.allResponded() || poll.retries() >= MAX_PURGE_RETRIES);
+        forget.allowToDefer(slots.replicaNodes());
+        forget.begin(id, term, purgedVersion, RegisterReplicaAction.FORGET, key.bytes(), tombstone);
     }
 
     private void onPurged(ByteKey key, long version) {
@@ -278,21 +278,27 @@ final class TermWriter {
 
     /** Sends a request in this term to all replicas. */
     void poll(RegisterReplicaAction task, byte[] key, RegisterRecord record, Predicate<RegisterPoll> isEnough) {
-        poll(task, key, record, Collections.emptySet(), isEnough);
+        openPoll(task, key, record, isEnough).begin(id, term, purgedVersion, task, key, record);
     }
 
-    /** @param deferring the replicas whose responses may wait for a later sync */
-    void poll(
-            RegisterReplicaAction task,
-            byte[] key,
-            RegisterRecord record,
-            Set<NodeId> deferring,
-            Predicate<RegisterPoll> isEnough) {
+    /**
+     * Stores a record that this writer has just made.
+     *
+     * @param deferring the replicas whose responses may wait for a later sync
+     */
+    void storeChange(byte[] key, RegisterRecord record, Set<NodeId> deferring, Predicate<RegisterPoll> isEnough) {
+        RegisterPoll poll = openPoll(RegisterReplicaAction.STORE, key, record, isEnough);
+        poll.allowToDefer(deferring);
+        poll.markAsNewChange();
+        poll.begin(id, term, purgedVersion, RegisterReplicaAction.STORE, key, record);
+    }
+
+    private RegisterPoll openPoll(
+            RegisterReplicaAction task, byte[] key, RegisterRecord record, Predicate<RegisterPoll> isEnough) {
         PollCondition condition = new PollCondition(task, key, record, isEnough);
         RegisterPoll poll = new RegisterPoll(context, slots, condition, this::onRejection);
         polls.put(poll, condition);
-        poll.allowToDefer(deferring);
-        poll.begin(id, term, purgedVersion, task, key, record);
+        return poll;
     }
 
     /** Returns true if responses or repairs are outstanding, which may yet show that a replica has missed a record. */

@@ -24,7 +24,7 @@ final class VersionAges {
     /**
      * Two writers can use one version number for different changes, so the operation is part of a version's identity.
      */
-    private record StoredVersion(long version, long operation, long storedAt) {}
+    private record StoredVersion(long version, long operation, long storedAt, boolean wasNew) {}
 
     VersionAges(RegisterCaches caches, ReplicaId id, long openedAt, SkippedTime skipped) {
         this.entries = caches.open(
@@ -33,8 +33,12 @@ final class VersionAges {
         this.untrackedSince = openedAt;
     }
 
-    /** Records that the replica has stored a record. A version that is stored again in a later term keeps its age. */
-    void onStored(byte[] key, RegisterRecord record, long now) {
+    /**
+     * Records that the replica has stored a record. A version that is stored again in a later term keeps its age.
+     *
+     * @param isNew false if the record is a copy, which other replicas may have had for any time
+     */
+    void onStored(byte[] key, RegisterRecord record, boolean isNew, long now) {
         ByteKey name = new ByteKey(key);
         StoredVersion previous = entries.get(name);
         if (record.isRemoved()) {
@@ -42,7 +46,7 @@ final class VersionAges {
         } else if (previous == null
                 || previous.version() != record.version()
                 || previous.operation() != record.operation()) {
-            entries.put(name, new StoredVersion(record.version(), record.operation(), now));
+            entries.put(name, new StoredVersion(record.version(), record.operation(), now, isNew));
         }
     }
 
@@ -54,5 +58,11 @@ final class VersionAges {
         StoredVersion entry = entries.get(new ByteKey(key));
         long storedAt = entry == null ? untrackedSince : entry.storedAt();
         return now - storedAt + skipped.nanosSince(storedAt);
+    }
+
+    /** Returns true if the age of a register counts from the change that wrote its value. */
+    boolean isComplete(byte[] key) {
+        StoredVersion entry = entries.get(new ByteKey(key));
+        return entry != null && entry.wasNew();
     }
 }

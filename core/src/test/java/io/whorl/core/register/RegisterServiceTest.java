@@ -286,7 +286,8 @@ class RegisterServiceTest {
                 response.record(),
                 response.listed(),
                 response.more(),
-                0);
+                0,
+                false);
         return new TestWorld.SentMessage(
                 sent.from(),
                 sent.fromIncarnation(),

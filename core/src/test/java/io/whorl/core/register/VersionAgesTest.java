@@ -25,19 +25,30 @@ class VersionAgesTest {
 
     @Test
     void a_new_term_keeps_the_age_and_another_change_resets_it() {
-        ages.onStored(KEY, FIRST, 200);
-        ages.onStored(KEY, FIRST.withTerm(new Term(1, 2, 2)), 300);
+        ages.onStored(KEY, FIRST, true, 200);
+        ages.onStored(KEY, FIRST.withTerm(new Term(1, 2, 2)), true, 300);
         assertThat(ages.ageNanos(KEY, 400)).isEqualTo(200);
 
-        ages.onStored(KEY, new RegisterRecord(new Term(1, 3, 3), FIRST.version(), 8, KEY), 500);
+        ages.onStored(KEY, new RegisterRecord(new Term(1, 3, 3), FIRST.version(), 8, KEY), true, 500);
         assertThat(ages.ageNanos(KEY, 600)).isEqualTo(100);
     }
 
     @Test
+    void an_age_is_complete_only_if_the_replica_remembers_the_change_itself() {
+        assertThat(ages.isComplete(KEY)).isFalse();
+        ages.onStored(KEY, FIRST, true, 200);
+        ages.onStored(KEY, FIRST.withTerm(new Term(1, 2, 2)), false, 300);
+        assertThat(ages.isComplete(KEY)).isTrue();
+
+        ages.onStored(KEY, new RegisterRecord(FIRST.term(), 2, 8, KEY), false, 400);
+        assertThat(ages.isComplete(KEY)).isFalse();
+    }
+
+    @Test
     void an_evicted_register_is_never_reported_as_older_than_it_is() {
-        ages.onStored(KEY, FIRST, 200);
+        ages.onStored(KEY, FIRST, true, 200);
         for (int i = 0; i < 10_000; i++) {
-            ages.onStored(WorldNode.bytes("other-" + i), FIRST, 300);
+            ages.onStored(WorldNode.bytes("other-" + i), FIRST, true, 300);
         }
 
         assertThat(ages.ageNanos(KEY, 400)).isEqualTo(100);
@@ -45,15 +56,15 @@ class VersionAgesTest {
 
     @Test
     void partitions_share_one_bound_and_a_flood_spares_the_few_registers_of_another_bucket() {
-        ages.onStored(KEY, FIRST, 200);
-        ages.onStored(WorldNode.bytes("renewed"), FIRST, 250);
+        ages.onStored(KEY, FIRST, true, 200);
+        ages.onStored(WorldNode.bytes("renewed"), FIRST, true, 250);
         List<VersionAges> flooded = new ArrayList<>();
         for (int partition = 0; partition < 64; partition++) {
             VersionAges other = new VersionAges(caches, new ReplicaId(2, partition), 100, SkippedTime.NONE);
             flooded.add(other);
-            other.onStored(KEY, FIRST, 200);
+            other.onStored(KEY, FIRST, true, 200);
             for (int i = 0; i < 100; i++) {
-                other.onStored(WorldNode.bytes("other-" + i), FIRST, 300);
+                other.onStored(WorldNode.bytes("other-" + i), FIRST, true, 300);
             }
         }
 
@@ -64,18 +75,18 @@ class VersionAgesTest {
     @Test
     void a_closed_cache_never_reports_a_register_as_older_than_it_is() {
         caches.drop(new ReplicaId(1, 0));
-        ages.onStored(KEY, FIRST, 300);
+        ages.onStored(KEY, FIRST, true, 300);
 
         assertThat(ages.ageNanos(KEY, 400)).isEqualTo(100);
     }
 
     @Test
     void released_locks_do_not_evict_a_dead_owners_lock() {
-        ages.onStored(KEY, FIRST, 200);
+        ages.onStored(KEY, FIRST, true, 200);
         for (int i = 0; i < 10_000; i++) {
             byte[] other = WorldNode.bytes("other-" + i);
-            ages.onStored(other, FIRST, 300);
-            ages.onStored(other, new RegisterRecord(FIRST.term(), 2, 8, null), 300);
+            ages.onStored(other, FIRST, true, 300);
+            ages.onStored(other, new RegisterRecord(FIRST.term(), 2, 8, null), true, 300);
         }
 
         assertThat(ages.ageNanos(KEY, 400)).isEqualTo(200);

@@ -197,7 +197,7 @@ public final class Restore {
                             .forEach(index -> index.restore(
                                     RawBucket.withStoredKeys(cluster, name, currentOptions(cluster, name))));
                     long before = totalKeys.get();
-                    if (!holdsPositions(name)) {
+                    if (!CheckpointStore.isOwnBucket(name)) {
                         restore(cluster, name, i, saved, full, log, workers, totalKeys);
                     }
                     restored.put(name, totalKeys.get() - before);

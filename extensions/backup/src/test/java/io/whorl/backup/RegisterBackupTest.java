@@ -97,9 +97,9 @@ class RegisterBackupTest {
         Map<String, String> jobs =
                 node.registers("shedlock", Codec.utf8(), Codec.utf8()).asMap();
         String ended = "locked until 2020-01-01T00:00:00Z by " + UUID.randomUUID();
-        String running = "locked until 2999-01-01T00:00:00.500Z by " + UUID.randomUUID();
+        String running = "locked until 2999-01-01T00:00:00.500Z by " + UUID.randomUUID() + "/PT1H0.5S";
         jobs.putAll(Map.of("billing", ended, "report", running));
-        Backup.of(node).to(monday);
+        assertThat(Backup.of(node).to(monday).keys()).containsEntry("shedlock", 0L);
         jobs.put("billing", running);
         jobs.remove("report");
 
@@ -114,7 +114,7 @@ class RegisterBackupTest {
                 .changes()
                 .consume("mail", event -> {})
                 .awaitCurrent(Waits.LIMIT);
-        Backup.of(node).to(monday);
+        assertThat(Backup.of(node).to(monday).keys()).containsEntry("whorl-consumers", 0L);
         Set<String> handled = ConcurrentHashMap.newKeySet();
         Subscription consumer = other.bucket("carts", Codec.utf8(), Codec.utf8())
                 .changes()
@@ -128,6 +128,25 @@ class RegisterBackupTest {
 
         consumer.awaitCurrent(Waits.LIMIT);
         assertThat(handled).containsExactly("alice");
+    }
+
+    /** An older release saves groups. Here a copy in another bucket stands in for its backup. */
+    @Test
+    void a_restore_into_the_bucket_of_groups_writes_everything_but_groups() {
+        node.bucket("carts", Codec.utf8(), Codec.utf8()).changes().consume("mail", event -> {});
+        Map<String, byte[]> copy =
+                node.registers("copy", Codec.utf8(), Codec.bytes()).asMap();
+        copy.putAll(
+                node.registers("whorl-consumers", Codec.utf8(), Codec.bytes()).asMap());
+        copy.put("other data", new byte[] {1});
+        assertThat(Backup.of(node).to(monday).keys()).containsEntry("copy", 2L);
+
+        Restore.from(monday).withRegisters().bucketAs("copy", "whorl-consumers").into(other);
+
+        assertThat(other.registers("whorl-consumers", Codec.utf8(), Codec.bytes())
+                        .asMap()
+                        .keySet())
+                .containsExactly("other data");
     }
 
     @Test

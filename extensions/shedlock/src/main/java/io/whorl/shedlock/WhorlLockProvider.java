@@ -14,12 +14,14 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
- * A lock provider for ShedLock. Each lock is a {@linkplain Registers register} that holds the time at which the lock ends.
+ * A lock provider for ShedLock. Each lock is a {@linkplain Registers register} that holds a lease.
  * One caller has a lock until it unlocks, or until {@code lockAtMostFor} has passed. An unlocked lock stays taken until
  * {@code lockAtLeastFor} has passed, even if its node stops. Thread-safe.
  *
- * <p>Times are those of {@link BucketOperations#clusterTime}, so one wrong clock does not shorten a lock.
- * While a majority of the register's replicas is unreachable, the methods throw a {@link WhorlException}, and ShedLock does
+ * <p>The register's replicas measure these times, so setting the clocks does not affect a lock. If restarts have interrupted
+ * that measurement, {@link BucketOperations#clusterTime} ends the lock too.
+ *
+ * <p>While a majority of the register's replicas is unreachable, the methods throw a {@link WhorlException}, and ShedLock does
  * not run the job. But {@code extend} first retries until the lock ends, and {@code unlock} first waits for at least 15
  * seconds, and then keeps trying in the background.
  *

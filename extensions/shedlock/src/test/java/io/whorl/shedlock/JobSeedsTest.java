@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the provider in the simulator. All instances keep trying to run a busy job, each runs a job of its own, and a third job
- * is due on all of them at once.
+ * is due on all of them at once. In each period, all clocks are set ahead or back.
  */
 @Tag("slow")
 class JobSeedsTest {
@@ -65,6 +65,7 @@ class JobSeedsTest {
                     .toList()
                     .forEach(world.home().platform()::join);
             assertThat(runs).as("the runs in one period").hasValue(1);
+            load.shiftClocks(Duration.ofDays(world.random("clocks-" + period).pick(List.of(-2, 2))));
             world.sleep(PERIOD);
         }
         load.stopAfter(Duration.ZERO);

@@ -88,7 +88,8 @@ final class RegisterMessageCodec {
                 .setVersion(m.version())
                 .setDetail(m.detail())
                 .setStoredNanos(m.age().storedNanos())
-                .setCommittedNanos(m.age().committedNanos());
+                .setCommittedNanos(m.age().committedNanos())
+                .setAgeComplete(m.age().complete());
         if (m.value() != null) {
             response.setValue(FieldCodec.bytes(m.value()));
         }
@@ -110,6 +111,7 @@ final class RegisterMessageCodec {
                 .setSwept(m.swept())
                 .setTask(TASKS.encode(m.task()))
                 .setDeferrable(m.deferrable())
+                .setNewChange(m.newChange())
                 .setKey(FieldCodec.bytes(m.key()));
         if (!m.term().equals(Term.NONE)) {
             request.setTerm(term(m.term()));
@@ -129,7 +131,8 @@ final class RegisterMessageCodec {
                 .setSwept(m.swept())
                 .setHigh(m.highestVersion())
                 .setMore(m.more())
-                .setAgeNanos(m.ageNanos());
+                .setAgeNanos(m.ageNanos())
+                .setAgeComplete(m.ageComplete());
         if (!m.promised().equals(Term.NONE)) {
             response.setPromised(term(m.promised()));
         }
@@ -188,7 +191,8 @@ final class RegisterMessageCodec {
                 TASKS.decode(m.getTask()),
                 m.getKey().toByteArray(),
                 m.hasRecord() ? record(m.getRecord()) : null,
-                m.getDeferrable());
+                m.getDeferrable(),
+                m.getNewChange());
     }
 
     private static RegisterReplicaResponse decode(RegisterWire.RegisterTold m) {
@@ -214,7 +218,8 @@ final class RegisterMessageCodec {
                 m.hasRecord() ? record(m.getRecord()) : null,
                 listed,
                 m.getMore(),
-                number(m.getAgeNanos(), "a time"));
+                number(m.getAgeNanos(), "a time"),
+                m.getAgeComplete());
     }
 
     private static RegisterWriterRequest decode(RegisterWire.RegisterRequest m) {
@@ -247,7 +252,10 @@ final class RegisterMessageCodec {
                 number(m.getVersion(), "a version"),
                 value(m.hasValue(), m.getValue()),
                 m.getDetail(),
-                new RegisterAge(number(m.getStoredNanos(), "a time"), number(m.getCommittedNanos(), "a time")),
+                new RegisterAge(
+                        number(m.getStoredNanos(), "a time"),
+                        number(m.getCommittedNanos(), "a time"),
+                        m.getAgeComplete()),
                 number(m.hasUnappliedAfter() ? m.getUnappliedAfter() : m.getVersion(), "a version"),
                 attributes(m.getAttributes(), m.hasValue()));
     }

@@ -185,7 +185,8 @@ public final class MessageGenerator extends ValueGenerator {
                     oneOf(RegisterReplicaAction.values()),
                     bytes(),
                     registerRecord(),
-                    random.nextBoolean()),
+                    flag(),
+                    flag()),
             () -> new RegisterReplicaResponse(
                     number(),
                     replica(),
@@ -198,7 +199,8 @@ public final class MessageGenerator extends ValueGenerator {
                             new ListedRegister(bytes(), someTerm(), positive(), flag(), RegisterAttributes.NONE),
                             new ListedRegister(bytes(), someTerm(), positive(), false, registerAttributes())),
                     flag(),
-                    positive()),
+                    positive(),
+                    flag()),
             () -> new RegisterWriterRequest(
                     number(), replica(), RegisterOperationType.REPLACE, bytes(), positive(), 7, bytes(), positive()),
             () -> new RegisterWriterRequest(
@@ -240,7 +242,7 @@ public final class MessageGenerator extends ValueGenerator {
                     positive(),
                     flag() ? null : bytes(),
                     text(),
-                    new RegisterAge(positive(), positive()),
+                    new RegisterAge(positive(), positive(), flag()),
                     positive(),
                     RegisterAttributes.NONE),
             () -> new MoveMessage.SeenSetsRequest(upTo(255), number(), flag()),

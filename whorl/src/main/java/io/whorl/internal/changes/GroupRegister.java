@@ -99,6 +99,19 @@ public final class GroupRegister {
         }
     }
 
+    /** Returns true if a register of the given bucket holds a group, and thus the leases of its consumers. */
+    public static boolean holdsGroup(String bucket, byte[] value) {
+        if (!bucket.equals(BUCKET)) {
+            return false;
+        }
+        try {
+            GroupStateCodec.decode(value);
+            return true;
+        } catch (MalformedBytesException e) {
+            return false;
+        }
+    }
+
     /** Reads the group. */
     public GroupSnapshot read(long timeoutNanos) {
         return send(RegisterOperationType.GET, GetPurpose.NEEDS_AGE.code(), null, timeoutNanos);

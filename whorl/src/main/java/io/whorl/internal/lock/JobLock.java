@@ -1,23 +1,22 @@
 package io.whorl.internal.lock;
 
+import io.whorl.api.BucketMismatchException;
 import io.whorl.api.Change;
 import io.whorl.api.Codec;
+import io.whorl.api.CodecException;
 import io.whorl.api.Held;
 import io.whorl.api.Outcome;
-import io.whorl.api.RequestKind;
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.congestion.Backoff;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.register.RegisterOperation;
-import io.whorl.core.register.RegisterResult;
+import io.whorl.core.register.LockLease;
 import io.whorl.core.spi.Lane;
 import io.whorl.internal.register.LeaseOwner;
 import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.FailureTranslator;
-import io.whorl.internal.request.Op;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.TransientFailures;
 import java.time.Duration;
@@ -26,9 +25,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The lock of a scheduled job, for ShedLock. It is claimed and released like any other lock, but ends at a time of the
- * cluster, and is not renewed. A job cannot be told that it has lost its lock. A closing node or client therefore gives the
- * job time to end, and otherwise leaves the lock taken. The methods block.
+ * The lock of a scheduled job, for ShedLock. It is claimed, timed and released like any other lock, but only the job renews
+ * it. A job cannot be told that it has lost its lock. A closing node or client therefore gives the job time to end, and
+ * otherwise leaves the lock taken. The methods block.
  */
 public final class JobLock {
     private static final int MAX_UNKNOWN_OUTCOMES = 3;
@@ -39,62 +38,63 @@ public final class JobLock {
     /** Keeps sums of nanoseconds from overflowing. */
     private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
-    private static final Encoding<String, String> TEXTS =
-            new Encoding<>(Codec.utf8(), Codec.utf8(), JobLease.MAX_BYTES);
+    private static final Encoding<String, JobLease> LEASES =
+            new Encoding<>(Codec.utf8(), JobLease.codec(), JobLease.MAX_BYTES);
 
-    private final RegisterOps<String, String> ops;
+    private final RegisterOps<String, JobLease> ops;
     private final RequestDispatcher requests;
     private final LocalLocks locks;
     private final String key;
     private final String id;
     private final JobOwner owner = new JobOwner();
-    private final LockClaim<String> claim;
+    private final LockClaim<JobLease> claim;
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
-    /** The latest end that a write of this owner may have stored. */
-    private volatile Instant latestEnd = Instant.EPOCH;
+    /** The lease that the last acknowledged write has stored. It is replaced, and never modified. */
+    private volatile LockLease confirmed;
+
+    /** The latest end of a lease that a write of this owner may have stored, by {@link #now}. */
+    private volatile long latestEnd;
 
     /** In the past until the lock is acquired, because a job that has not run must not be skipped. */
-    private volatile Instant earliestEnd = Instant.EPOCH;
+    private volatile long earliestEnd;
 
-    /** The end that the last acknowledged write has stored. */
-    private volatile Instant confirmedEnd = Instant.EPOCH;
-
-    private volatile long version;
-
-    /** Stops an extension on another thread, which could otherwise prolong what the release leaves in the register. */
+    /** Stops an extension on another thread, which would otherwise compete with the release. */
     private volatile boolean isReleasing;
 
     /** Unregisters a lock that the application never releases. */
     private volatile Lane.Timer expiry = () -> {};
 
-    private final class JobOwner implements LeaseOwner<String> {
+    private final class JobOwner implements LeaseOwner<JobLease> {
         @Override
         public long leaseNanos() {
-            return Duration.between(now(), latestEnd).toNanos();
+            return latestEnd - now();
         }
 
         @Override
-        public boolean mustRelease(String stored) {
-            return parse(stored).owner().equals(id) && !valueAfterRelease().equals(Optional.of(stored));
+        public boolean mustRelease(JobLease stored) {
+            return isOwn(stored);
         }
 
+        /** The rest of the minimum time gets an owner of its own, so that it is neither extended nor released. */
         @Override
-        public Optional<String> valueAfterRelease() {
-            return Optional.of(new JobLease(earliestEnd, id))
-                    .filter(lease -> lease.isHeldAt(now()))
-                    .map(JobLease::text);
+        public Optional<JobLease> valueAfterRelease() {
+            long remainingNanos = earliestEnd - now();
+            return remainingNanos > 0 ? Optional.of(newLease(newOwnerId(), remainingNanos)) : Optional.empty();
         }
     }
 
     JobLock(RegisterOps<String, ?> bucket, LocalLocks locks, String key) {
         this.requests = bucket.requests();
         this.ops = new RegisterOps<>(
-                requests, bucket.bucket(), TEXTS, bucket.highestVersions(), bucket.timeoutNanos(), null);
+                requests, bucket.bucket(), LEASES, bucket.highestVersions(), bucket.timeoutNanos(), null);
         this.locks = locks;
         this.key = key;
-        this.id = requests.platform().randomUuid().toString();
+        this.id = newOwnerId();
         this.claim = new LockClaim<>(ops, locks, key, owner);
+        this.confirmed = new LockLease(0, 0, now());
+        this.earliestEnd = now();
+        this.latestEnd = earliestEnd;
     }
 
     /** Counts as in flight until the lock is registered or withdrawn, so that a closing node waits for it. */
@@ -122,7 +122,7 @@ public final class JobLock {
                 return tryExtend(atMost, atLeast);
             } catch (WhorlException e) {
                 if (!TransientFailures.isTransient(e, requests)
-                        || !now().isBefore(confirmedEnd)
+                        || !confirmed.isHeld(now())
                         || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
@@ -152,14 +152,15 @@ public final class JobLock {
         int unknownOutcomes = 0;
         while (deadline - requests.platform().nanoTime() > 0) {
             try {
-                Optional<Held<String>> stored = read();
-                boolean mayTake = stored.map(held -> parse(held.value()))
-                        .filter(lease -> lease.isHeldAt(now()))
-                        .map(lease -> lease.owner().equals(id) && !isReleasing)
+                LockState<JobLease> state = LockState.read(ops, locks, key);
+                boolean mayTake = state.owner()
+                        .map(held -> isOwn(held.value()) && !isReleasing)
                         .orElse(mayBeFree);
-                if (!mayTake || write(stored, capped(atMost), capped(atLeast))) {
+                if (!mayTake || write(state.stored(), cappedNanos(atMost), cappedNanos(atLeast))) {
                     return mayTake;
                 }
+            } catch (CodecException e) {
+                throw e.getCause() instanceof ForeignValueException ? notALock() : e;
             } catch (WhorlException e) {
                 if (e.outcome() != Outcome.UNKNOWN
                         || ++unknownOutcomes == MAX_UNKNOWN_OUTCOMES
@@ -171,30 +172,26 @@ public final class JobLock {
         throw new RequestTimedOutException(0, 1, this + " was changed by others until the timeout; try again");
     }
 
-    private Optional<Held<String>> read() {
-        RegisterOperation get = ops.readRequest(key).precedingChange();
-        RegisterResult result =
-                Op.counted(requests, RequestKind.GET, () -> ops.prepare(get)).await();
-        RegisterOps.requireNoLock(ops.bucket(), result.value());
-        return ops.toHeld(get, result);
+    private BucketMismatchException notALock() {
+        return new BucketMismatchException(
+                "key '" + key + "' of bucket '" + ops.bucket().name()
+                        + "' does not hold a lock of ShedLock, and was left unchanged; give ShedLock a bucket of its own");
     }
 
-    private boolean write(Optional<Held<String>> stored, Duration atMost, Duration atLeast) {
-        Instant now = now();
-        Instant end = now.plus(atMost);
-        latestEnd = end.isAfter(latestEnd) ? end : latestEnd;
-        Change<String> change = claim.write(stored, new JobLease(end, id).text());
+    private boolean write(Optional<Held<JobLease>> stored, long atMostNanos, long atLeastNanos) {
+        long sentAt = now();
+        latestEnd = sentAt + Math.max(atMostNanos, latestEnd - sentAt);
+        Change<JobLease> change = claim.write(stored, newLease(id, atMostNanos));
         if (!change.applied()) {
             return false;
         }
-        version = change.current().map(Held::version).orElse(version);
-        confirmedEnd = end;
+        confirmed = new LockLease(change.current().orElseThrow().version(), atMostNanos, sentAt);
         expiry.cancel();
         if (!locks.add(this)) {
             throw requests.closedException();
         }
-        earliestEnd = now.plus(atLeast);
-        expiry = requests.schedule(atMost.toNanos(), () -> locks.remove(this), () -> locks.remove(this));
+        earliestEnd = sentAt + atLeastNanos;
+        expiry = requests.schedule(atMostNanos, () -> locks.remove(this), () -> locks.remove(this));
         return true;
     }
 
@@ -205,9 +202,9 @@ public final class JobLock {
      */
     public void release() {
         isReleasing = true;
-        LockRelease<String> release = new LockRelease<>(ops, locks, key, owner);
+        LockRelease<JobLease> release = new LockRelease<>(ops, locks, key, owner);
         release.ended().thenRun(this::unregister);
-        release.start(version, claim.hasUnknownWrite());
+        release.start(confirmed.version(), claim.hasUnknownWrite());
         requests.requireMayBlock();
         requests.awaitUninterruptibly(release.ended(), Math.max(ops.timeoutNanos(), MAX_RELEASE_WAIT.toNanos()));
         boolean hasEnded = release.ended().isDone();
@@ -236,16 +233,27 @@ public final class JobLock {
         released.complete(null);
     }
 
-    private static Duration capped(Duration duration) {
-        return duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration;
+    private static long cappedNanos(Duration duration) {
+        return (duration.compareTo(MAX_DURATION) > 0 ? MAX_DURATION : duration).toNanos();
     }
 
-    private JobLease parse(String text) {
-        return JobLease.parse(text, ops.bucket().name(), key);
+    private boolean isOwn(JobLease lease) {
+        return lease.owner().equals(id);
     }
 
-    private Instant now() {
-        return Instant.ofEpochMilli(requests.node().clusterMillis());
+    private String newOwnerId() {
+        return requests.platform().randomUuid().toString();
+    }
+
+    private JobLease newLease(String ownerId, long nanos) {
+        return new JobLease(
+                Instant.ofEpochMilli(requests.node().clusterMillis()).plusNanos(nanos), ownerId, nanos);
+    }
+
+    /** Returns the monotonic time. Like the ages of the replicas, it includes the time that a test has skipped. */
+    private long now() {
+        return requests.platform().nanoTime()
+                + requests.node().clock().skipped().totalMillis() * 1_000_000;
     }
 
     @Override

@@ -26,8 +26,8 @@ public final class LocalLocks {
     private final Set<CompletableFuture<Void>> releases;
     private final Set<JobLock> jobs;
 
-    /** By owner, least recently used first; guarded by itself. */
-    private final Map<UUID, LeaseObserver> claims = new LinkedHashMap<>(16, 0.75f, true);
+    /** Least recently used first; guarded by itself. */
+    private final Map<StoredLease, LeaseObserver> claims = new LinkedHashMap<>(16, 0.75f, true);
 
     private final LocalLockTurns turns;
     private final Platform platform;
@@ -119,9 +119,9 @@ public final class LocalLocks {
      * ago. This frees a dead owner's lock when the replicas cannot report its age, for example because they run an
      * older release.
      */
-    boolean observeExpiry(Held<LockOwnership> lock) {
+    boolean observeExpiry(Held<? extends StoredLease> lock) {
         synchronized (claims) {
-            LeaseObserver claim = claims.computeIfAbsent(lock.value().id(), owner -> new LeaseObserver());
+            LeaseObserver claim = claims.computeIfAbsent(lock.value(), lease -> new LeaseObserver());
             if (claims.size() > MAX_CLAIMS) {
                 claims.remove(claims.keySet().iterator().next());
             }

@@ -189,7 +189,7 @@ final class LockAcquisition {
 
     private AcquisitionPhase attempt(AcquisitionPhase previous) {
         long readAt = platform.nanoTime();
-        LockState state = LockState.read(ops, locks, key);
+        LockState<LockOwnership> state = LockState.read(ops, locks, key);
         queue.onRoundTrip(platform.nanoTime() - readAt);
         if (state.stored().map(Held::value).equals(Optional.of(self))) {
             return write(state);
@@ -212,7 +212,7 @@ final class LockAcquisition {
                 : new Deferring(version, platform.nanoTime(), false);
     }
 
-    private AcquisitionPhase write(LockState state) {
+    private AcquisitionPhase write(LockState<LockOwnership> state) {
         long sentAt = platform.nanoTime();
         Change<LockOwnership> change;
         try {

@@ -1,12 +1,14 @@
 package io.whorl.internal.lock;
 
 import io.whorl.api.Codec;
+import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.register.LockMarker;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.register.LeaseOwner;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 
 /**
  * The value of a lock's register. It identifies the owner, which is one call of {@code acquire}.
@@ -15,7 +17,7 @@ import java.util.UUID;
  * @param id a random number
  * @param process a random number that identifies the owner's JVM; 0 if the owner runs a version that does not write one
  */
-public record LockOwnership(long leaseNanos, UUID id, long process) implements LeaseOwner<LockOwnership> {
+public record LockOwnership(long leaseNanos, UUID id, long process) implements LeaseOwner<LockOwnership>, StoredLease {
     static final Duration MIN_LEASE = Duration.ofMillis(100);
     static final Duration MAX_LEASE = Duration.ofDays(1);
 
@@ -40,6 +42,11 @@ public record LockOwnership(long leaseNanos, UUID id, long process) implements L
         return stored.equals(this) || stored.equals(revoked());
     }
 
+    @Override
+    public boolean hasExpired(RegisterAge age, LongSupplier clusterMillis) {
+        return (countsLeaseFromWrite() ? age.storedNanos() : age.committedNanos()) > leaseNanos;
+    }
+
     /** The upper half of a random UUID is never 0, because it contains the version bits. */
     boolean isRevoked() {
         return id.getMostSignificantBits() == 0;
@@ -50,7 +57,7 @@ public record LockOwnership(long leaseNanos, UUID id, long process) implements L
      * owner without a process number does not always: it may find the value that its earlier, timed-out request wrote,
      * and count from the later attempt.
      */
-    boolean countsLeaseFromWrite() {
+    private boolean countsLeaseFromWrite() {
         return process != 0;
     }
 
@@ -94,14 +101,5 @@ public record LockOwnership(long leaseNanos, UUID id, long process) implements L
         return (bytes.length == 3 * Long.BYTES || bytes.length == 4 * Long.BYTES)
                 && in.getLong(0) >= MIN_LEASE.toNanos()
                 && in.getLong(0) <= MAX_LEASE.toNanos();
-    }
-
-    /** Reports that a register holds an application's value instead of a lock. */
-    static final class ForeignValueException extends IllegalArgumentException {
-        private static final long serialVersionUID = 1L;
-
-        ForeignValueException() {
-            super("the value is not that of a lock");
-        }
     }
 }

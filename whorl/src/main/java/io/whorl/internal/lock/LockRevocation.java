@@ -34,7 +34,7 @@ final class LockRevocation {
 
     /** Frees the lock, and returns true if it was held. */
     boolean run() {
-        LockState state = LockState.read(ops, locks, key);
+        LockState<LockOwnership> state = LockState.read(ops, locks, key);
         if (state.expired()) {
             // The lock is free, but its value would keep rejecting the calls of Registers.
             ops.changeAsStep(key, state.version(), null);

@@ -8,7 +8,6 @@ import io.whorl.api.CodecException;
 import io.whorl.api.DurationText;
 import io.whorl.api.Lock;
 import io.whorl.api.Locks;
-import io.whorl.internal.lock.LockOwnership.ForeignValueException;
 import io.whorl.internal.register.RegisterOps;
 import java.time.Duration;
 import java.util.Objects;

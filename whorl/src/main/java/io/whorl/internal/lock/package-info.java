@@ -1,11 +1,11 @@
 /**
  * The locks of applications and of scheduled jobs, each of which is a lease in one register. Entry class:
- * {@link io.whorl.internal.lock.LocksHandle}. {@code LockClaim} takes a lease, {@code LockRelease} gives it back, and
- * {@code LockQueue} orders the callers that wait for it.
+ * {@link io.whorl.internal.lock.LocksHandle}. {@code LockState} tells whether a lease has expired, {@code LockClaim} takes it,
+ * {@code LockRelease} gives it back, and {@code LockQueue} orders the callers that wait for it.
  *
- * <p>Released versions must read the same registers, so each kind of lease keeps its format. A job's register names the instant at
- * which it ends. A group of consumers keeps all its leases in one register, and times them with the {@code LockLease} and the
- * {@code LeaseObserver} of locks.
+ * <p>Locks, jobs and groups of consumers time their leases in one way: the owner with a {@code LockLease}, and its rivals by the
+ * age that the replicas report, and with a {@code LeaseObserver}. Their formats differ, because released versions must read the
+ * same registers.
  *
  * <p>Invariant: a call that fails to acquire a lock withdraws every write that may have been applied.
  */

@@ -36,6 +36,11 @@ public final class RawRegisters implements DispatcherOwner {
         return ops.requests();
     }
 
+    /** Returns the name of the bucket. */
+    public String name() {
+        return ops.bucket().name();
+    }
+
     /** Returns the number of partitions. */
     public int partitions() {
         return ops.partitions();

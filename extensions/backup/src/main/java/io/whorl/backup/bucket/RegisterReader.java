@@ -6,6 +6,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Held;
 import io.whorl.api.Scan;
 import io.whorl.core.register.RegisterPage.ScannedRegister;
+import io.whorl.internal.changes.GroupRegister;
 import io.whorl.internal.lock.LockValues;
 import io.whorl.internal.raw.RawBucket;
 import io.whorl.internal.register.RawRegisters;
@@ -22,8 +23,8 @@ import java.util.stream.IntStream;
  * Reads the registers of a bucket from a running cluster. A register's entry has two values: its value, and its version
  * as an i64.
  *
- * <p>Locks and their waiters are left out. They belong to running processes, so a restored one could only keep callers
- * waiting, or displace the lock's real owner.
+ * <p>Locks, their waiters and groups of consumers are left out. They belong to running processes, so a restored one could
+ * only keep callers waiting, or displace the real owner.
  */
 public final class RegisterReader {
     private RegisterReader() {}
@@ -34,12 +35,12 @@ public final class RegisterReader {
         if (RawBucket.registers(cluster, name) instanceof RegistersHandle<?, ?> handle) {
             RawRegisters registers = new RawRegisters(handle);
             return IntStream.range(0, registers.partitions())
-                    .mapToObj(part -> withoutLocks(source(registers, part, throttle)))
+                    .mapToObj(part -> withoutLeases(name, source(registers, part, throttle)))
                     .toList();
         }
         // An application's wrapper offers only the public API, which has no expiries.
         return scans(cluster, name).stream()
-                .map(part -> withoutLocks(BucketReader.source(cluster, part, throttle, RegisterReader::toEntry)))
+                .map(part -> withoutLeases(name, BucketReader.source(cluster, part, throttle, RegisterReader::toEntry)))
                 .toList();
     }
 
@@ -90,9 +91,13 @@ public final class RegisterReader {
                 entry.values().get(0), Codec.int64().decode(entry.values().get(1)));
     }
 
-    static EntrySource withoutLocks(EntrySource source) {
+    static boolean isLease(String bucket, byte[] value) {
+        return LockValues.isMarked(value) || GroupRegister.holdsGroup(bucket, value);
+    }
+
+    static EntrySource withoutLeases(String bucket, EntrySource source) {
         return entries -> source.writeTo(entry -> {
-            if (!LockValues.isMarked(entry.values().get(0))) {
+            if (!isLease(bucket, entry.values().get(0))) {
                 entries.accept(entry);
             }
         });

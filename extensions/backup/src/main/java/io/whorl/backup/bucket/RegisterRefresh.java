@@ -54,7 +54,7 @@ public final class RegisterRefresh {
      * @param onProgress called before each request
      */
     public static EntrySource of(RawRegisters registers, int part, EntrySource saved, Runnable onProgress) {
-        return RegisterReader.withoutLocks(entries -> {
+        return RegisterReader.withoutLeases(registers.name(), entries -> {
             RegisterRefresh refresh = new RegisterRefresh(registers, part, onProgress, entries);
             saved.writeTo(refresh::advanceTo);
             while (refresh.hasListed()) {

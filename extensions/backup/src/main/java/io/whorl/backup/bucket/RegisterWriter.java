@@ -58,8 +58,8 @@ public final class RegisterWriter implements BucketWriter {
         Registers<ByteBuffer, byte[]> target =
                 entry.expiry() > 0 ? registers.expireAfter(Duration.ofMillis(remainingMillis)) : registers;
         Held<byte[]> stored = RegisterReader.toRegister(entry);
-        if (LockValues.isMarked(stored.value())) {
-            return false; // the backup of an older release has the locks of jobs
+        if (RegisterReader.isLease(registers.name(), stored.value())) {
+            return false; // the backup of an older release has the leases of jobs and groups
         }
         Held<byte[]> saved = new Held<>(stored.value(), Math.max(stored.version(), minVersion));
         Optional<Held<byte[]>> current = registers.get(key);

@@ -49,6 +49,7 @@ public final class ProgressLoad {
 
     private final World world;
     private final LoadLayout layout;
+    private final SimulatedCluster cluster;
     private final List<AppInstance> instances = new ArrayList<>();
     private final List<CompletableFuture<Void>> callers = new ArrayList<>();
     private int unfinishedCallers;
@@ -63,7 +64,7 @@ public final class ProgressLoad {
             throws InterruptedException {
         this.world = world;
         this.layout = layout;
-        SimulatedCluster cluster = world.cluster("simulated")
+        this.cluster = world.cluster("simulated")
                 .nodes(layout.nodes())
                 .options(config -> config.with(NodeOptions.PARTITIONS, 8))
                 .without(EnumSet.allOf(FaultClass.class))
@@ -93,6 +94,11 @@ public final class ProgressLoad {
     /** Returns the nodes, followed by the clients. */
     public List<AppInstance> instances() {
         return List.copyOf(instances);
+    }
+
+    /** Moves the wall clocks of all nodes, and thus the cluster time. */
+    public void shiftClocks(Duration shift) {
+        cluster.hosts().forEach(host -> host.clock().jump(shift.toMillis()));
     }
 
     /** Starts a thread of an instance that repeats a call, with a pause after each. */

@@ -35,7 +35,7 @@ final class ModelProcess implements TransactionContext {
 
     static final RegisterAddress SPARE_GATE = RegisterAddress.of(RECORD_BUCKET, TransactionBucket.spareGateKey(0));
 
-    private static final RegisterAge VERY_OLD = new RegisterAge(Long.MAX_VALUE, Long.MAX_VALUE);
+    private static final RegisterAge VERY_OLD = new RegisterAge(Long.MAX_VALUE, Long.MAX_VALUE, true);
 
     enum StepType {
         READ,
