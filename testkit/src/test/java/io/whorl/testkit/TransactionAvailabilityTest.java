@@ -101,15 +101,44 @@ class TransactionAvailabilityTest {
         return cluster.node(owners.get(2).index());
     }
 
-    @Test
-    void the_first_transaction_of_a_new_cluster_commits_while_a_node_is_down() {
-        VirtualTime.run(started -> {
-            SimulatedCluster nodes = started.startCluster();
-            nodes.settle();
-            nodes.stop(2);
-            started.sleep(Duration.ofSeconds(1));
+    /** Runs the first transaction while node 2 is down, and then starts that node with the given level. */
+    private void transferWithoutThirdNode(World started, int levelOnReturn) throws InterruptedException {
+        world = started;
+        supportedLevel = ClusterLevel.LATEST;
+        cluster = world.cluster("simulated")
+                .without(EnumSet.allOf(FaultClass.class))
+                .options(config -> config.with(NodeOptions.LEVEL, supportedLevel))
+                .start();
+        cluster.settle();
+        cluster.stop(2);
+        world.sleep(Duration.ofSeconds(1));
 
-            assertThat(transfer(nodes.node(0))).isOne();
+        assertThat(transfer(cluster.node(0))).isOne();
+        assertThat(levelSoon()).isEqualTo(ClusterLevel.TRANSACTIONS);
+
+        supportedLevel = levelOnReturn;
+        cluster.startAll();
+        cluster.awaitReady();
+    }
+
+    @Test
+    void the_first_transaction_commits_while_a_node_is_down_and_the_level_rises_when_it_returns() {
+        VirtualTime.run(started -> {
+            transferWithoutThirdNode(started, ClusterLevel.LATEST);
+
+            assertThat(levelSoon()).isEqualTo(ClusterLevel.SPARE_GATES);
+        });
+    }
+
+    @Test
+    void the_upgrade_of_a_node_that_returns_with_an_older_release_does_not_raise_the_level() {
+        VirtualTime.run(started -> {
+            transferWithoutThirdNode(started, ClusterLevel.TRANSACTIONS);
+            assertThat(levelSoon()).isEqualTo(ClusterLevel.TRANSACTIONS);
+
+            upgrade(2);
+
+            assertThat(levelSoon()).isEqualTo(ClusterLevel.TRANSACTIONS);
         });
     }
 

@@ -32,10 +32,12 @@ public final class ChangeSubmitter {
 
     private final NodeContext context;
     private final ClusterHost cluster;
+    private final PendingLevelRaise pendingRaise;
 
     public ChangeSubmitter(NodeContext context, ClusterHost cluster) {
         this.context = context;
         this.cluster = cluster;
+        this.pendingRaise = new PendingLevelRaise(context, cluster);
     }
 
     public void createBucket(
@@ -103,6 +105,7 @@ public final class ChangeSubmitter {
         Callback<BucketDefinition> created = new Callback<>() {
             @Override
             public void onSuccess(BucketDefinition bucket) {
+                pendingRaise.start();
                 next.accept(options.withTimeout(nanosUntil(deadline)));
             }
 

@@ -1,0 +1,62 @@
+package io.whorl.core.cluster;
+
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.runtime.NodeContext;
+import io.whorl.core.state.ClusterChange;
+import io.whorl.core.state.ClusterState;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Raises the cluster to the level of spare gates once the members are back that were down during its first transaction. It gives
+ * up when it sees a member of an older release: that member's upgrade must remain reversible, and its backups close no spare gate.
+ */
+final class PendingLevelRaise {
+    private static final long RETRY_NANOS = 1_000_000_000L;
+    private static final long TIMEOUT_NANOS = 5_000_000_000L;
+
+    private final NodeContext context;
+    private final ClusterHost cluster;
+    private final AtomicBoolean isStarted = new AtomicBoolean();
+
+    PendingLevelRaise(NodeContext context, ClusterHost cluster) {
+        this.context = context;
+        this.cluster = cluster;
+    }
+
+    /** Starts the attempts, which run on the cluster lane. Callable on any thread; repeated calls have no effect. */
+    void start() {
+        if (!isStarted.getAndSet(true)) {
+            attemptAfter(0);
+        }
+    }
+
+    private void attemptAfter(long delayNanos) {
+        context.ports().cluster().schedule(delayNanos, () -> context.runGuarded(this::attempt));
+    }
+
+    /** While a member is down, the change is refused without a message. */
+    private void attempt() {
+        ClusterState state = context.newestState();
+        if (context.hasEnded() || state.level() >= ClusterLevel.SPARE_GATES || hasOlderMember(state)) {
+            return;
+        }
+        ClusterChange raise = new ClusterChange.RaiseLevel(ClusterLevel.SPARE_GATES);
+        cluster.membership().change(raise, TIMEOUT_NANOS, new Callback<>() {
+            @Override
+            public void onSuccess(ClusterState raised) {}
+
+            @Override
+            public void onFailure(Failure failure) {
+                attemptAfter(RETRY_NANOS);
+            }
+        });
+    }
+
+    private boolean hasOlderMember(ClusterState state) {
+        return state.members().stream()
+                .flatMapToInt(member -> cluster.membership().level(member.id()).stream())
+                .anyMatch(level -> level < ClusterLevel.SPARE_GATES);
+    }
+}
