@@ -9,6 +9,9 @@ public final class LockLease {
     /** How often an owner renews its lock during one lease. */
     public static final int RENEWALS_PER_LEASE = 3;
 
+    /** How long a closing node or client waits for a release. It takes that long if replicas are unresponsive, or a job runs. */
+    public static final long RELEASE_TIMEOUT_NANOS = 5_000_000_000L;
+
     private static final long MIN_PAUSE_NANOS = 1_000_000L;
 
     private final long token;

@@ -8,6 +8,7 @@ import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Subscription;
 import io.whorl.api.ValueTooLargeException;
 import io.whorl.api.WhorlException;
+import io.whorl.core.register.LockLease;
 import io.whorl.internal.changes.GroupProtocol.Intent;
 import io.whorl.internal.feed.ChangeFeed;
 import io.whorl.internal.feed.FollowedBucket;
@@ -36,7 +37,7 @@ final class GroupMember<K, V> implements Subscription, GroupProtocol.GroupListen
     private static final long SHORT_PAUSE_NANOS = 100_000_000L;
     private static final long STEP_TIMEOUT_NANOS = 5_000_000_000L;
 
-    /** How long a closing node or client waits for the consumer to leave. */
+    /** The timeout of the step with which the consumer of a closing node or client leaves. Another step may have to end first. */
     private static final long LAST_STEP_NANOS = 2_000_000_000L;
 
     private final RequestDispatcher requests;
@@ -227,7 +228,7 @@ final class GroupMember<K, V> implements Subscription, GroupProtocol.GroupListen
         nodeStopped = true;
         onProgress();
         if (Thread.currentThread() != thread) {
-            requests.awaitUninterruptibly(completion.exceptionally(reason -> null), LAST_STEP_NANOS);
+            requests.awaitUninterruptibly(completion.exceptionally(reason -> null), LockLease.RELEASE_TIMEOUT_NANOS);
         }
     }
 

@@ -154,7 +154,7 @@ final class GroupProtocol<K, V> {
      * Takes one step. The first one joins the group, and creates it if needed.
      *
      * @param raisesBarrier whether to begin a new barrier
-     * @param timeoutNanos extended to a lease while the consumers take turns, unless the node is closing
+     * @param timeoutNanos extended to a lease while the consumers take turns, unless this one is joining, or its node is closing
      * @return the group afterwards; empty if it is gone
      * @throws io.whorl.api.WhorlException if a request fails, or if other consumers write first until the timeout
      */
@@ -175,8 +175,9 @@ final class GroupProtocol<K, V> {
         long startedAt = platform.nanoTime();
         boolean reserves = startedAt - reservesUntil < 0;
         // The turns of the others may take most of a lease. A step that gave up sooner would waste its own turn.
-        boolean awaitsTurn = reserves && intent != Intent.LEAVE_FOR_GOOD;
-        long deadline = startedAt + (awaitsTurn ? Math.max(timeoutNanos, LEASE_NANOS) : timeoutNanos);
+        boolean mayAwaitTurn = intent == Intent.LEAVE || (intent == Intent.STAY && known != null);
+        long turnDeadline = startedAt + (mayAwaitTurn ? Math.max(timeoutNanos, LEASE_NANOS) : timeoutNanos);
+        long deadline = reserves ? turnDeadline : startedAt + timeoutNanos;
         for (GroupSnapshot seen = reserves ? reserve(intent, deadline) : register.read(timeoutNanos); ; ) {
             Optional<GroupState> stored = known == null ? Optional.of(groupToJoin(seen.state())) : seen.state();
             boolean isGone = known != null
@@ -198,6 +199,7 @@ final class GroupProtocol<K, V> {
                 if (!seen.applied()) {
                     if (platform.nanoTime() - startedAt >= ChangeReservation.MIN_CONTENTION_NANOS) {
                         reservesUntil = platform.nanoTime() + RESERVING_NANOS;
+                        deadline = turnDeadline;
                         seen = reserve(intent, deadline);
                     }
                     continue;

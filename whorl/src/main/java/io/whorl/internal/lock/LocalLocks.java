@@ -1,5 +1,7 @@
 package io.whorl.internal.lock;
 
+import static io.whorl.core.register.LockLease.RELEASE_TIMEOUT_NANOS;
+
 import io.whorl.api.Held;
 import io.whorl.core.register.LeaseObserver;
 import io.whorl.internal.platform.Platform;
@@ -18,9 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class LocalLocks {
     private static final int MAX_CLAIMS = 1_024;
-
-    /** How long closing waits for locks to be released. It takes that long if replicas are unresponsive, or a job runs. */
-    private static final long RELEASE_TIMEOUT_NANOS = 5_000_000_000L;
 
     private final Map<UUID, LockHandle> held = new ConcurrentHashMap<>();
     private final Set<CompletableFuture<Void>> releases;
