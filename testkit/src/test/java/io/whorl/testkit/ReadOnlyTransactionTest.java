@@ -135,7 +135,9 @@ class ReadOnlyTransactionTest {
     void a_body_that_is_slow_after_reading_a_new_register_makes_no_change_fail() {
         run(() -> {
             transact(tx -> {
-                long newest = read(tx, "entry-" + read(tx, "head"));
+                String key = "entry-" + read(tx, "head");
+                long newest = read(tx, key);
+                log.update(key, entry -> 0L);
                 log.update("head", head -> head.orElseThrow() + 1);
                 workFor(Duration.ofSeconds(7));
                 return newest;

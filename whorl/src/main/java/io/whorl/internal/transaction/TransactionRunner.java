@@ -35,7 +35,7 @@ public final class TransactionRunner {
     private TransactionRunner(Platform platform, TransactionRequests requests) {
         this.platform = platform;
         this.requests = requests;
-        this.snapshot = new TransactionSnapshot(requests);
+        this.snapshot = new TransactionSnapshot(platform, requests);
     }
 
     /** Runs a transaction on the calling thread. It counts as one update in the request metrics, and its reads as gets. */

@@ -2,6 +2,7 @@ package io.whorl.internal.transaction;
 
 import io.whorl.api.Transaction;
 import io.whorl.core.transaction.RegisterAddress;
+import io.whorl.internal.platform.Platform;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -17,12 +18,16 @@ import java.util.stream.Stream;
  * <p>The snapshot is empty unless the previous run has only read. Confined to the transaction's thread.
  */
 final class TransactionSnapshot {
+    private static final int TRIES_BETWEEN_PAUSES = 3;
+
+    private final Platform platform;
     private final TransactionRequests requests;
     private final Map<RegisterAddress, UsedRegister> registers = new TreeMap<>();
     private int readOnlyConflicts;
     private boolean isExtensible;
 
-    TransactionSnapshot(TransactionRequests requests) {
+    TransactionSnapshot(Platform platform, TransactionRequests requests) {
+        this.platform = platform;
         this.requests = requests;
     }
 
@@ -46,7 +51,7 @@ final class TransactionSnapshot {
         // Extending helps a body that is slow after its last read, but doubles the time of its reads. So the runs take
         // turns.
         isExtensible = ++readOnlyConflicts % 2 == 0;
-        if (isExtensible) {
+        if (isExtensible || readOnlyConflicts == 1) {
             requests.reserveOnlyUntilLastRead();
         }
         take(List.copyOf(registers.values()));
@@ -56,11 +61,22 @@ final class TransactionSnapshot {
         }
     }
 
-    /** Reads the registers until a second read confirms them all. Older transactions can still change them in between. */
+    /**
+     * Reads the registers until a second read confirms them all. That can take long if an older release ignores the reservation
+     * of one of them. Pauses then let the writers of the others continue.
+     */
     private void take(List<UsedRegister> all) {
-        do {
-            requests.read(all);
-        } while (!requests.validate(all));
+        while (true) {
+            long startedAt = platform.nanoTime();
+            for (int tries = 0; tries < TRIES_BETWEEN_PAUSES; tries++) {
+                requests.read(all);
+                if (requests.validate(all)) {
+                    return;
+                }
+            }
+            requests.releaseReservations();
+            requests.pause(Math.max(1, Math.min(platform.nanoTime() - startedAt, requests.remainingNanos() / 4)));
+        }
     }
 
     Optional<UsedRegister> find(RegisterAddress address) {
