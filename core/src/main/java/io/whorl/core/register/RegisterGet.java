@@ -4,6 +4,7 @@ import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaStatus;
+import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 
@@ -84,16 +85,20 @@ final class RegisterGet {
     }
 
     /**
-     * If a replica of an older release is among the first to respond, the remaining replicas get a short time to report
+     * If the first replicas to respond have restarted or run an older release, the remaining ones get a short time to report
      * the age.
      */
     private boolean awaitsAge(RegisterPoll poll, RegisterRecord record) {
         return command.purpose() == GetPurpose.NEEDS_AGE
                 && record != null
                 && !record.isRemoved()
-                && poll.age(record).committedNanos() == 0
+                && isPartial(poll.age(record))
                 && poll.retries() == 0
                 && poll.expectsMoreResponses();
+    }
+
+    private static boolean isPartial(RegisterAge age) {
+        return !age.complete() || age.committedNanos() == 0;
     }
 
     private void askWriter() {

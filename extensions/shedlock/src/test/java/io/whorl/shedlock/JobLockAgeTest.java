@@ -131,6 +131,24 @@ class JobLockAgeTest {
     }
 
     @Test
+    void a_caller_waits_for_the_only_replica_that_knows_the_whole_age() {
+        run(() -> {
+            lock(LEASE, Duration.ZERO);
+            restart(0);
+            restart(1);
+            setAllClocks(48);
+            world.sleep(Duration.ofSeconds(10));
+            cluster.network()
+                    .slow(
+                            cluster.hosts().subList(2, 3),
+                            cluster.hosts(),
+                            Duration.ofMillis(10).toNanos());
+
+            assertThat(tryLock(cluster.node(0), LEASE, Duration.ZERO)).isEmpty();
+        });
+    }
+
+    @Test
     void the_lock_of_an_older_release_ends_at_its_time() {
         run(() -> {
             Instant end = cluster.node(0).clusterTime().plus(LEASE);

@@ -72,8 +72,8 @@ record JobLease(Instant end, String owner, long leaseNanos) implements StoredLea
     }
 
     /**
-     * A replica forgets an age when it restarts, and a job's lease may be longer than the time between restarts. Once no replica
-     * knows the whole age, the cluster time therefore ends the lease too.
+     * A replica forgets an age when it restarts, and a job's lease may be longer than the time between restarts. If no responding
+     * replica knows the whole age, the cluster time therefore ends the lease too.
      */
     @Override
     public boolean hasExpired(RegisterAge age, LongSupplier clusterMillis) {

@@ -53,7 +53,7 @@ public final class JobLock {
     /** The lease that the last acknowledged write has stored. It is replaced, and never modified. */
     private volatile LockLease confirmed;
 
-    /** The latest end of a lease that a write of this owner may have stored, by {@link #now}. */
+    /** The latest end of any lease that this owner has sent, by {@link #now}. */
     private volatile long latestEnd;
 
     /** In the past until the lock is acquired, because a job that has not run must not be skipped. */

@@ -76,7 +76,9 @@ public final class RegisterWriter implements BucketWriter {
 
     /** A backup has the locks of owners that ran an older release. They must not displace a current owner. */
     private boolean isKept(Held<byte[]> current) {
-        return keepsExisting || LockValues.isLock(current.value());
+        return keepsExisting
+                || LockValues.isLock(current.value())
+                || RegisterReader.isLease(registers.name(), current.value());
     }
 
     private static Change<byte[]> replace(
