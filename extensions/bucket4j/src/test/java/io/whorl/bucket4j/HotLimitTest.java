@@ -154,6 +154,23 @@ class HotLimitTest {
     }
 
     @Test
+    void a_rejection_needs_one_round_trip_and_a_grant_more() {
+        run(() -> {
+            long oneWayNanos = Duration.ofMillis(50).toNanos();
+            cluster.network().conditions().delay = 0;
+            cluster.network().slow(cluster.hosts(), cluster.hosts(), oneWayNanos);
+
+            long startedAt = world.now();
+            assertThat(limit(0).tryConsume(TOKENS)).isTrue();
+            long grantedAt = world.now();
+            assertThat(limit(0).tryConsume(1)).isFalse();
+
+            assertThat((grantedAt - startedAt) / (2 * oneWayNanos)).isGreaterThan(1);
+            assertThat((world.now() - grantedAt) / (2 * oneWayNanos)).isOne();
+        });
+    }
+
+    @Test
     void interrupted_calls_and_those_that_share_their_writes_report_true_outcomes() {
         run(() -> {
             limit(0).forceAddTokens(CALLS);

@@ -11,6 +11,7 @@ import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.product.Scenario;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
+import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ public final class ContentionScenario implements Scenario {
     /** On a slow network, this work outlasts a reservation that is not renewed. */
     private static final int REPORT_ROUND_TRIPS = 10;
 
+    private static final int NEAR_SPEEDUP = 10;
     private static final int CALLS_PER_CALLER = 3;
 
     /** The register that plain updates change all the time. The accounts have the keys from 0. */
@@ -81,7 +83,7 @@ public final class ContentionScenario implements Scenario {
         call(RivalKind.INTEREST, cluster.node(0), random);
         cluster.settle();
         BucketOperations client = world.home().connect(cluster);
-        cluster.network().slow(cluster.hosts(), cluster.hosts(), roundTrip.toNanos() / 2);
+        slowDown(cluster, roundTrip);
 
         List<RivalKind> kinds = new ArrayList<>(List.of(RivalKind.values()));
         kinds.addAll(List.of(RivalKind.TRANSFER, RivalKind.TRANSFER));
@@ -99,6 +101,18 @@ public final class ContentionScenario implements Scenario {
             world.home().platform().join(caller);
         }
         call(RivalKind.AUDIT, client, random);
+    }
+
+    /** In half of the runs, only one node or the client is distant, so that its rivals are faster. */
+    private void slowDown(SimulatedCluster cluster, Duration roundTrip) {
+        List<SimulatedHost> nodes = cluster.hosts();
+        List<SimulatedHost> distant = world.random("distant")
+                .pick(List.of(
+                        nodes, nodes, nodes.subList(0, 1), List.of(world.home().host())));
+        long oneWayNanos = roundTrip.toNanos() / 2;
+        cluster.network().slow(nodes, nodes, oneWayNanos / NEAR_SPEEDUP);
+        cluster.network().slow(distant, nodes, oneWayNanos);
+        cluster.network().slow(nodes, distant, oneWayNanos);
     }
 
     private void repeat(RivalKind kind, BucketOperations whorl, SplitMixRandom random) {
