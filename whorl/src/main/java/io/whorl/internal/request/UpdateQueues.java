@@ -91,11 +91,36 @@ public final class UpdateQueues {
             progressAt = platform.nanoTime();
         }
 
-        /** Returns true if the queue has stalled, and no running turn excludes this waiting one. */
-        boolean mayOvertake(UpdateTurn turn) {
+        /**
+         * Starts a waiting turn if the queue has stalled, and no running turn excludes it. Each start ends the stall, so the
+         * turn leaves it to the first blocked caller, who could otherwise wait for ever. If that caller would wait for a longer
+         * stall, both start.
+         */
+        boolean tryOvertake(UpdateTurn turn) {
+            if (!hasStalledFor(turn) || isExcluded(turn)) {
+                return false;
+            }
+            UpdateTurn first = waiting.stream()
+                    .filter(other -> other == turn || (other.isBlocking && !isExcluded(other)))
+                    .findFirst()
+                    .orElseThrow();
+            if (first != turn) {
+                if (hasStalledFor(first)) {
+                    return false;
+                }
+                start(first); // its caller notices that at its next check
+            }
+            start(turn);
+            return true;
+        }
+
+        private boolean hasStalledFor(UpdateTurn turn) {
             long stallNanos = Math.max(STALL_TIMEOUT_NANOS, turn.stallNanosPerRunning * running.size());
-            return platform.nanoTime() - progressAt >= stallNanos
-                    && running.stream().noneMatch(other -> other.excludes(turn));
+            return platform.nanoTime() - progressAt >= stallNanos;
+        }
+
+        private boolean isExcluded(UpdateTurn turn) {
+            return running.stream().anyMatch(other -> other.excludes(turn));
         }
     }
 
@@ -159,8 +184,10 @@ public final class UpdateQueues {
         synchronized (queues) {
             long now = platform.nanoTime();
             for (UpdateTurn turn : List.copyOf(queue.waiting)) {
-                if (closed || turn.deadline - now <= 0 || queue.mayOvertake(turn)) {
+                if (closed || turn.deadline - now <= 0) {
                     queue.start(turn);
+                    due.add(turn);
+                } else if (queue.tryOvertake(turn)) {
                     due.add(turn);
                 }
             }
@@ -238,7 +265,7 @@ public final class UpdateQueues {
 
         /** The periodic check is not enough: it runs on the callback executor, which may be occupied. */
         private boolean tryStart() {
-            if (isWaiting && (queue.mayOvertake(this) || waitsForCaller(queue))) {
+            if (isWaiting && !queue.tryOvertake(this) && waitsForCaller(queue)) {
                 queue.start(this);
             }
             return !isWaiting;
