@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.api.Codec;
 import io.whorl.api.Registers;
+import io.whorl.api.RequestKind;
 import io.whorl.api.Transaction;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
@@ -124,6 +125,7 @@ class ReadOnlyTransactionTest {
             long entry = transact(tx -> {
                 long newest = read(tx, "entry-" + read(tx, "head"));
                 append();
+                workFor(Duration.ofSeconds(2));
                 return newest;
             });
 
@@ -163,6 +165,31 @@ class ReadOnlyTransactionTest {
     }
 
     @Test
+    void a_fast_body_that_reads_many_new_registers_does_not_validate_after_each() {
+        run(() -> {
+            int keys = 40;
+            transact(tx -> {
+                long head = read(tx, "head");
+                if (runs < 3) {
+                    append();
+                }
+                long getsBefore = gets();
+                for (int i = 0; i < keys; i++) {
+                    read(tx, "line-" + head + "-" + i);
+                }
+                assertThat(gets() - getsBefore).isEqualTo(keys);
+                return head;
+            });
+
+            assertThat(runs).isEqualTo(3);
+        });
+    }
+
+    private long gets() {
+        return cluster.node(0).metrics().requests(RequestKind.GET).total();
+    }
+
+    @Test
     void a_register_that_is_read_after_a_change_does_not_join_the_snapshot() {
         run(() -> {
             long beyondHead = transact(tx -> {
@@ -170,7 +197,9 @@ class ReadOnlyTransactionTest {
                 if (runs <= 3) {
                     append();
                 }
-                return read(tx, "entry-" + (head + 1));
+                long next = read(tx, "entry-" + (head + 1));
+                workFor(Duration.ofSeconds(2));
+                return next;
             });
 
             assertThat(beyondHead).isZero();

@@ -15,6 +15,7 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.register.GetPurpose;
 import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.register.RegisterReservations;
 import io.whorl.core.register.RegisterResult;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.request.KeyRequest.CommitRequest;
@@ -66,6 +67,9 @@ final class TransactionRequests implements AutoCloseable {
 
     /** The time that the current run has spent outside of requests, up to its last read. */
     private long bodyNanosUntilLastRead;
+
+    /** The time that the last failed run has spent outside of requests. */
+    private long bodyNanos;
 
     TransactionRequests(RequestDispatcher requests, long timeoutNanos) {
         this.requests = requests;
@@ -121,14 +125,20 @@ final class TransactionRequests implements AutoCloseable {
 
     /** Makes the next run reserve its registers, unless it has to wait for a backup. */
     void onConflict(List<UsedRegister> used, long attemptNanos) {
+        bodyNanos = Math.max(0, attemptNanos - requestNanos);
         if (isPaused) {
             close();
         } else {
             if (reservations == null) {
                 reservations = new TransactionReservations(requests, timeoutNanos - remainingNanos());
             }
-            reservations.onConflict(used, attemptNanos, Math.max(0, attemptNanos - requestNanos));
+            reservations.onConflict(used, attemptNanos, bodyNanos);
         }
+    }
+
+    /** Returns true if the run that has just failed went on for longer than a reservation lasts after its last read. */
+    boolean wasSlowAfterLastRead() {
+        return bodyNanos - bodyNanosUntilLastRead > RegisterReservations.LEASE_NANOS;
     }
 
     /** Lets the reservations of the next run expire if its body goes on for long after its last read. */

@@ -25,6 +25,7 @@ final class TransactionSnapshot {
     private final Map<RegisterAddress, UsedRegister> registers = new TreeMap<>();
     private int readOnlyConflicts;
     private boolean isExtensible;
+    private boolean hasTriedToExtend;
 
     TransactionSnapshot(Platform platform, TransactionRequests requests) {
         this.platform = platform;
@@ -48,9 +49,11 @@ final class TransactionSnapshot {
                 registers.putIfAbsent(register.address(), new UsedRegister(register.bucket(), register.key()));
             }
         }
-        // Extending helps a body that is slow after its last read, but doubles the time of its reads. So the runs take
-        // turns.
-        isExtensible = ++readOnlyConflicts % 2 == 0;
+        // Extending costs a validation for each read, and only spares writers the work after the last one.
+        // If it has just failed, the next run relies on its reservations instead.
+        readOnlyConflicts++;
+        isExtensible = readOnlyConflicts > 1 && !hasTriedToExtend && requests.wasSlowAfterLastRead();
+        hasTriedToExtend = isExtensible;
         if (isExtensible || readOnlyConflicts == 1) {
             requests.reserveOnlyUntilLastRead();
         }
