@@ -101,8 +101,9 @@ class TransactionAvailabilityTest {
         return cluster.node(owners.get(2).index());
     }
 
-    /** Runs the first transaction while node 2 is down, and then starts that node with the given level. */
-    private void transferWithoutThirdNode(World started, int levelOnReturn) throws InterruptedException {
+    /** Runs the first transaction while node 2 is down. That node supports the given levels before and afterwards. */
+    private void transferWithoutThirdNode(World started, int levelBefore, int levelOnReturn)
+            throws InterruptedException {
         world = started;
         supportedLevel = ClusterLevel.LATEST;
         cluster = world.cluster("simulated")
@@ -110,6 +111,10 @@ class TransactionAvailabilityTest {
                 .options(config -> config.with(NodeOptions.LEVEL, supportedLevel))
                 .start();
         cluster.settle();
+        cluster.stop(2);
+        supportedLevel = levelBefore;
+        cluster.startAll();
+        cluster.awaitReady();
         cluster.stop(2);
         world.sleep(Duration.ofSeconds(1));
 
@@ -124,7 +129,7 @@ class TransactionAvailabilityTest {
     @Test
     void the_first_transaction_commits_while_a_node_is_down_and_the_level_rises_when_it_returns() {
         VirtualTime.run(started -> {
-            transferWithoutThirdNode(started, ClusterLevel.LATEST);
+            transferWithoutThirdNode(started, ClusterLevel.LATEST, ClusterLevel.LATEST);
 
             assertThat(levelSoon()).isEqualTo(ClusterLevel.SPARE_GATES);
         });
@@ -133,10 +138,19 @@ class TransactionAvailabilityTest {
     @Test
     void the_upgrade_of_a_node_that_returns_with_an_older_release_does_not_raise_the_level() {
         VirtualTime.run(started -> {
-            transferWithoutThirdNode(started, ClusterLevel.TRANSACTIONS);
+            transferWithoutThirdNode(started, ClusterLevel.LATEST, ClusterLevel.TRANSACTIONS);
             assertThat(levelSoon()).isEqualTo(ClusterLevel.TRANSACTIONS);
 
             upgrade(2);
+
+            assertThat(levelSoon()).isEqualTo(ClusterLevel.TRANSACTIONS);
+        });
+    }
+
+    @Test
+    void a_node_that_was_down_for_its_upgrade_does_not_raise_the_level() {
+        VirtualTime.run(started -> {
+            transferWithoutThirdNode(started, ClusterLevel.TRANSACTIONS, ClusterLevel.LATEST);
 
             assertThat(levelSoon()).isEqualTo(ClusterLevel.TRANSACTIONS);
         });

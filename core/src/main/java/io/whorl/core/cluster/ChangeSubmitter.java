@@ -105,7 +105,6 @@ public final class ChangeSubmitter {
         Callback<BucketDefinition> created = new Callback<>() {
             @Override
             public void onSuccess(BucketDefinition bucket) {
-                pendingRaise.start();
                 next.accept(options.withTimeout(nanosUntil(deadline)));
             }
 
@@ -124,6 +123,7 @@ public final class ChangeSubmitter {
             }
         };
         LongConsumer create = remainingNanos -> {
+            pendingRaise.start();
             int replicas = context.newestState().buckets().stream()
                     .filter(bucket -> bucket.options().linearizable())
                     .mapToInt(bucket -> bucket.options().replicas())

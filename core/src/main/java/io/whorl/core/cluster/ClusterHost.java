@@ -133,6 +133,10 @@ public final class ClusterHost implements ClusterLink {
         }
     }
 
+    ConnectionTable connections() {
+        return connections;
+    }
+
     public MembershipHost membership() {
         return membership;
     }

@@ -1,8 +1,10 @@
 package io.whorl.core.cluster;
 
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.Member;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
@@ -10,7 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Raises the cluster to the level of spare gates once the members are back that were down during its first transaction. It gives
- * up when it sees a member of an older release: that member's upgrade must remain reversible, and its backups close no spare gate.
+ * up if a member may run an older release: that member's upgrade must remain reversible, and its backups close no spare gate.
  */
 final class PendingLevelRaise {
     private static final long RETRY_NANOS = 1_000_000_000L;
@@ -36,10 +38,10 @@ final class PendingLevelRaise {
         context.ports().cluster().schedule(delayNanos, () -> context.runGuarded(this::attempt));
     }
 
-    /** While a member is down, the change is refused without a message. */
+    /** While a member is down, the change is refused locally. */
     private void attempt() {
         ClusterState state = context.newestState();
-        if (context.hasEnded() || state.level() >= ClusterLevel.SPARE_GATES || hasOlderMember(state)) {
+        if (context.hasEnded() || state.level() >= ClusterLevel.SPARE_GATES || !areAllKnownToSupportIt(state)) {
             return;
         }
         ClusterChange raise = new ClusterChange.RaiseLevel(ClusterLevel.SPARE_GATES);
@@ -54,9 +56,15 @@ final class PendingLevelRaise {
         });
     }
 
-    private boolean hasOlderMember(ClusterState state) {
+    private boolean areAllKnownToSupportIt(ClusterState state) {
         return state.members().stream()
-                .flatMapToInt(member -> cluster.membership().level(member.id()).stream())
-                .anyMatch(level -> level < ClusterLevel.SPARE_GATES);
+                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
+                .allMatch(member -> lastKnownLevel(member) >= ClusterLevel.SPARE_GATES);
+    }
+
+    private int lastKnownLevel(Member member) {
+        return member.id().equals(context.id())
+                ? context.options().get(NodeOptions.LEVEL)
+                : cluster.connections().lastKnownLevel(member.id()).orElse(ClusterLevel.FIRST);
     }
 }

@@ -142,10 +142,13 @@ public final class ConnectionTable {
 
     /** Returns the highest cluster level that a node supports; empty if the node is not connected. */
     public OptionalInt level(NodeId node) {
+        return incarnations.containsKey(node) ? lastKnownLevel(node) : OptionalInt.empty();
+    }
+
+    /** Returns the highest level that a node supported when it last connected; empty if it never has. */
+    public OptionalInt lastKnownLevel(NodeId node) {
         Hello handshake = handshakes.get(node);
-        return handshake == null || !incarnations.containsKey(node)
-                ? OptionalInt.empty()
-                : OptionalInt.of(handshake.level());
+        return handshake == null ? OptionalInt.empty() : OptionalInt.of(handshake.level());
     }
 
     long handshakeEpoch(NodeId node) {

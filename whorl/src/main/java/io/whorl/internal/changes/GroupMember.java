@@ -228,7 +228,9 @@ final class GroupMember<K, V> implements Subscription, GroupProtocol.GroupListen
         nodeStopped = true;
         onProgress();
         if (Thread.currentThread() != thread) {
-            requests.awaitUninterruptibly(completion.exceptionally(reason -> null), LockLease.RELEASE_TIMEOUT_NANOS);
+            // All consumers of the node have begun to leave, so they share the timeout.
+            long nanos = Math.max(LAST_STEP_NANOS, LockLease.RELEASE_TIMEOUT_NANOS - requests.stoppingNanos());
+            requests.awaitUninterruptibly(completion.exceptionally(reason -> null), nanos);
         }
     }
 

@@ -51,6 +51,7 @@ public final class RequestDispatcher {
     private final ScanMemory scanMemory;
     private volatile boolean crashed;
     private volatile boolean abandoning;
+    private volatile long abandoningSince;
     private volatile boolean stopped;
     private final BooleanSupplier isStopped = () -> stopped;
 
@@ -343,6 +344,11 @@ public final class RequestDispatcher {
         }
     }
 
+    /** Returns the time for which the stop listeners have been running. Only they may call this method. */
+    public long stoppingNanos() {
+        return platform.nanoTime() - abandoningSince;
+    }
+
     /** Removes a task of {@link #addStopListener}. */
     public void removeStopListener(Runnable listener) {
         stopListeners.remove(listener);
@@ -366,6 +372,7 @@ public final class RequestDispatcher {
      * completed or the drain has timed out.
      */
     public void abandonScheduled() {
+        abandoningSince = platform.nanoTime();
         abandoning = true;
         notifyStopListeners();
         for (Runnable abandoned : abandonments) {

@@ -92,9 +92,9 @@ public final class UpdateQueues {
         }
 
         /**
-         * Starts a waiting turn if the queue has stalled, and no running turn excludes it. Each start ends the stall, so the
-         * turn leaves it to the first blocked caller, who could otherwise wait for ever. If that caller would wait for a longer
-         * stall, both start.
+         * Starts a waiting turn if the queue has stalled, and no running turn excludes it. Each start ends the stall, so the first
+         * blocked caller must go first, or it could wait for ever. If that caller waits for a longer stall, both start. Only
+         * turns that are not exclusive differ in that respect.
          */
         boolean tryOvertake(UpdateTurn turn) {
             if (!hasStalledFor(turn) || isExcluded(turn)) {

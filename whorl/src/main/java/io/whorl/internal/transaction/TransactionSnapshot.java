@@ -49,10 +49,8 @@ final class TransactionSnapshot {
                 registers.putIfAbsent(register.address(), new UsedRegister(register.bucket(), register.key()));
             }
         }
-        // Extending costs a validation for each read, and only spares writers the work after the last one.
-        // If it has just failed, the next run relies on its reservations instead.
         readOnlyConflicts++;
-        isExtensible = readOnlyConflicts > 1 && !hasTriedToExtend && requests.wasSlowAfterLastRead();
+        isExtensible = shouldExtend();
         hasTriedToExtend = isExtensible;
         if (isExtensible || readOnlyConflicts == 1) {
             requests.reserveOnlyUntilLastRead();
@@ -65,8 +63,17 @@ final class TransactionSnapshot {
     }
 
     /**
-     * Reads the registers until a second read confirms them all. That can take long if an older release ignores the reservation
-     * of one of them. Pauses then let the writers of the others continue.
+     * Extending costs a validation for each read. It is worth that if the body is slow after its last read, or if a run has failed
+     * despite its reservations. If extending has just failed, the next run relies on its reservations instead.
+     */
+    private boolean shouldExtend() {
+        return !hasTriedToExtend
+                && (readOnlyConflicts > 2 || (readOnlyConflicts == 2 && requests.wasSlowAfterLastRead()));
+    }
+
+    /**
+     * Reads the registers until a second read confirms them all. Older transactions can change one in between, and so can
+     * older releases, which ignore its reservation. Pauses then let the writers of the others continue.
      */
     private void take(List<UsedRegister> all) {
         while (true) {

@@ -74,7 +74,7 @@ public final class RegisterWriter implements BucketWriter {
         return false;
     }
 
-    /** A backup has the locks of owners that ran an older release. They must not displace a current owner. */
+    /** A backup has the locks of owners that ran an older release. Nothing may displace a current owner, or a group. */
     private boolean isKept(Held<byte[]> current) {
         return keepsExisting
                 || LockValues.isLock(current.value())
