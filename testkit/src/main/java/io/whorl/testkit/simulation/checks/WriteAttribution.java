@@ -67,7 +67,9 @@ final class WriteAttribution {
                 && Arrays.equals(request.key, key)
                 && (request.events.isEmpty() || isSecondStep(host, request, dot));
         // The timer of a sweep inherits the cause of the request that has started it, even a read or a put that failed.
+        // But a put that was executed can still take its second step after its caller has timed out.
         boolean writesNothing = requested
+                && request.events.isEmpty()
                 && (request.kind == ClientRequestType.GET
                         || request.kind == ClientRequestType.PUT && request.ended && !request.acknowledged);
         if ((!requested || writesNothing)
