@@ -114,6 +114,10 @@ final class IndexMessageCodec {
 
     private static CandidatePage decode(Wire.CandidatePage m) {
         FieldCodec.require(!m.getMore() || m.getEntriesCount() > 0, "the entries of a continued page");
+        if (m.getEntriesCount() == 0 && !m.hasCount()) {
+            // A query for one term gets an empty page from nearly every partition.
+            return CandidatePage.empty(partition(m.getPartition()));
+        }
         return new CandidatePage(
                 partition(m.getPartition()),
                 m.getEntriesList().stream().map(ByteString::toByteArray).toList(),
