@@ -73,7 +73,9 @@ class RequestCountingTest {
         assertCounted(requests(RequestKind.DELETE), Map.of(RequestResult.OK, 2L));
         assertThat(requests(RequestKind.PUT).latencies().count()).isEqualTo(2);
         assertThat(requests(RequestKind.PUT).latencies().max()).isPositive();
-        assertThat(node.metrics().value("gauge.requests_under_way")).hasValue(0);
+        // The caller receives its result just before the lane removes the request.
+        await().untilAsserted(() ->
+                assertThat(node.metrics().value("gauge.requests_under_way")).hasValue(0));
     }
 
     @Test
