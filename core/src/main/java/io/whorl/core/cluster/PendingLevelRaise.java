@@ -11,7 +11,7 @@ import io.whorl.core.state.ClusterState;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Raises the cluster to the level of spare gates once the members are back that were down during its first transaction. It gives
+ * Raises the cluster to the level of spare gates once the members that missed its first transaction are back. It gives
  * up if a member may run an older release: that member's upgrade must remain reversible, and its backups close no spare gate.
  */
 final class PendingLevelRaise {

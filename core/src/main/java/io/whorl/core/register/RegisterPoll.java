@@ -122,7 +122,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         deferring = nodes;
     }
 
-    /** Tells the replicas that the record has just been made. Call before {@link #begin}. */
+    /** Marks the record as one that the writer has just made. Call before {@link #begin}. */
     void markAsNewChange() {
         isNewChange = true;
     }

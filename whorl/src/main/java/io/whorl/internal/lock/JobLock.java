@@ -26,7 +26,7 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The lock of a scheduled job, for ShedLock. It is claimed, timed and released like any other lock, but only the job renews
- * it. A job cannot be told that it has lost its lock. A closing node or client therefore gives the job time to end, and
+ * it. A job cannot be notified that it has lost its lock. A closing node or client therefore gives the job time to end, and
  * otherwise leaves the lock taken. The methods block.
  */
 public final class JobLock {

@@ -3,7 +3,7 @@ package io.whorl.internal.lock;
 import io.whorl.core.message.consensus.RegisterAge;
 import java.util.function.LongSupplier;
 
-/** The value of a lock's register, as a caller sees it who may take the lock over. Implementations compare by value. */
+/** The value of a lock's register, from which a caller decides whether the lock is free. Implementations compare by value. */
 sealed interface StoredLease permits LockOwnership, JobLease {
     /** Returns how long the lock remains held after this value was written. */
     long leaseNanos();
