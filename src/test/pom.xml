@@ -235,6 +235,19 @@
               <outputDirectory>${project.build.directory}/released/protobuf-2e3a8da8</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>released-e0139397</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>generate-test</goal>
+            </goals>
+            <configuration>
+              <sourceDirectories>
+                <sourceDirectory>${project.basedir}/released/e0139397</sourceDirectory>
+              </sourceDirectories>
+              <outputDirectory>${project.build.directory}/released/protobuf-e0139397</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

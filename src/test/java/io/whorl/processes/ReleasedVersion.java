@@ -54,6 +54,12 @@ enum ReleasedVersion {
             "2e3a8da8baf69a0574c346b9a68266fd03dd5797",
             "2e3a8da8",
             FourthReleaseDataWriter.class,
+            List.of("extensions/backup/src/main/java", "extensions/json/src/main/java/io/whorl/json")),
+    /** Has the data types of its predecessor, but the same program now stores cluster level 9 and spare gates. */
+    FIFTH(
+            "e0139397f29c9dcb07173f8857cd9d15df976849",
+            "e0139397",
+            FourthReleaseDataWriter.class,
             List.of("extensions/backup/src/main/java", "extensions/json/src/main/java/io/whorl/json"));
 
     private static final Path TARGET = Path.of("target", "released");

@@ -53,6 +53,8 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Tests that this version reads all data that a released version stored. The nodes use different addresses than when
@@ -165,9 +167,11 @@ class StoredByReleaseTest {
         }
     }
 
-    @Test
-    void reads_the_transactions_indexes_expiring_registers_and_groups_of_a_released_version() throws Exception {
-        unpack(ReleasedVersion.FOURTH.archive());
+    @ParameterizedTest
+    @EnumSource(names = {"FOURTH", "FIFTH"})
+    void reads_the_transactions_indexes_expiring_registers_and_groups_of_a_released_version(ReleasedVersion version)
+            throws Exception {
+        unpack(version.archive());
         Properties saved = savedProperties();
         try {
             open(true);

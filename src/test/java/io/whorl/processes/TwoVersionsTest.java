@@ -27,8 +27,8 @@ class TwoVersionsTest {
     private static final int PROGRESS_OPERATIONS = 150;
     private static final int MAX_HOT_KEY_LOADS = 4;
 
-    /** The released version passes over a node that has not answered a check in this time, and does not log that. */
-    private static final Duration RELEASED_CHECK_TIMEOUT = Duration.ofSeconds(1);
+    /** A released version may pass over a node that has been silent for this long, and does not log that. */
+    private static final Duration RELEASED_CHECK_TIMEOUT = Duration.ofMillis(700);
 
     @TempDir
     Path directory;
@@ -57,7 +57,7 @@ class TwoVersionsTest {
      * level.
      */
     @ParameterizedTest
-    @EnumSource(names = {"SECOND", "THIRD", "FOURTH"})
+    @EnumSource(names = {"SECOND", "THIRD", "FOURTH", "FIFTH"})
     void clients_of_both_versions_use_counters_touch_registers_and_locks_during_an_upgrade(ReleasedVersion version)
             throws Exception {
         String released = version.classPath();
@@ -99,12 +99,13 @@ class TwoVersionsTest {
     }
 
     /**
-     * The released version does not keep the order of a key's writes while a node restarts, so the load runs between the
+     * Not every released version keeps the order of a key's writes while a node restarts, so the load runs between the
      * restarts. The last step rolls a node back from a cluster that was upgraded completely.
      */
-    @Test
-    void hot_keys_stay_exact_in_each_mix_of_versions_and_after_a_rollback() throws Exception {
-        String released = ReleasedVersion.FOURTH.classPathWithTests();
+    @ParameterizedTest
+    @EnumSource(names = {"FOURTH", "FIFTH"})
+    void hot_keys_stay_exact_in_each_mix_of_versions_and_after_a_rollback(ReleasedVersion version) throws Exception {
+        String released = version.classPathWithTests();
         String current = ClassDataArchive.INSTANCE.classPath();
         List<ChildProcess> clients = new ArrayList<>();
         try (ProcessCluster cluster = new ProcessCluster(NODES, directory)) {
@@ -140,7 +141,7 @@ class TwoVersionsTest {
     }
 
     /**
-     * The released version does not hand the coordination over, so a key has one order only while no node is suspected or slow. If a
+     * In a released version, a key has one order only while no node is suspected or slow. If a
      * busy machine has broken that premise and the order, the load is repeated on new keys.
      */
     private static HotKeyLoad runUndisturbed(String prefix, ProcessCluster cluster, List<ChildProcess> clients)
