@@ -134,7 +134,7 @@ public interface Bucket<K, V> {
      * the function is called again for an absent key. A concurrent put without a context takes effect before or after the
      * update.
      *
-     * <p>If a node crashes or falls silent, or in a network partition, two updates can both succeed and leave siblings; in
+     * <p>If a node crashes or pauses for over two seconds, or in a network partition, two updates can both succeed and leave siblings; in
      * a last-write-wins bucket the later one wins. An update can then also survive a concurrent delete.
      *
      * @return the value that was written

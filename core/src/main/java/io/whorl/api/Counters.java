@@ -34,7 +34,7 @@ public interface Counters<K> {
      *
      * <p>One replica node applies all these calls for a counter in turn, as it does {@linkplain Bucket#update updates}.
      * While no node fails, each caller therefore gets the total of its own add: callers that add positive amounts never
-     * get the same total. If a node is silent, as in a network partition, two nodes can apply adds that the
+     * get the same total. If a node is silent for over two seconds, as in a network partition, two nodes can apply adds that the
      * other's totals do not include yet. Every add still counts exactly once.
      *
      * <pre>{@code
@@ -60,7 +60,8 @@ public interface Counters<K> {
 
     /**
      * Deletes a counter. An add that begins after this call has returned counts from zero, on any node. A concurrent
-     * add counts before or after the delete, unless the node that coordinates the add is silent. The call needs
+     * add counts before or after the delete, unless the node that coordinates the add is silent, or too far away to respond
+     * within the timeout. The call needs
      * half of the counter's replicas, even if fallback nodes are available.
      *
      * @throws WhorlException if too few nodes acknowledge in time; {@link WhorlException#outcome} indicates whether the

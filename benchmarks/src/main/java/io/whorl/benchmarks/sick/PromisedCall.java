@@ -23,7 +23,9 @@ record PromisedCall(String name, LatencyPromise promise) {
     enum LatencyPromise {
         READS(150),
         WRITES(300),
-        UPDATES(1_000);
+        REGISTERS(1_000),
+        /** Updates and deletes, which wait for a stalled node for as long as it may only be paused. */
+        ORDERED(3_200);
 
         final int millis;
 
@@ -50,16 +52,16 @@ record PromisedCall(String name, LatencyPromise promise) {
         calls.put(read(caller + " counter get"), key -> counters.get(caller + key));
         calls.put(read(caller + " register get"), key -> registers.get(caller + key));
         calls.put(write(caller + " put"), key -> values.put(caller + "put" + key, VALUE));
-        calls.put(write(caller + " delete"), key -> values.delete(caller + "delete" + key));
+        calls.put(ordered(caller + " delete"), key -> values.delete(caller + "delete" + key));
         calls.put(write(caller + " add"), key -> counters.add(caller + key, 1));
         calls.put(
-                update(caller + " update"),
+                ordered(caller + " update"),
                 key -> values.update(caller + "update" + key, old -> VALUE + System.nanoTime()));
         calls.put(
-                update(caller + " register change"),
+                register(caller + " register change"),
                 key -> registers.compute(caller + key, old -> Optional.of(old.orElse(0L) + 1)));
         calls.put(
-                update(caller + " transaction"),
+                register(caller + " transaction"),
                 key -> whorl.transact(transaction -> {
                     for (String account : List.of(caller + "a" + key, caller + "b" + key)) {
                         transaction.put(
@@ -80,8 +82,12 @@ record PromisedCall(String name, LatencyPromise promise) {
         return new PromisedCall(name, LatencyPromise.WRITES);
     }
 
-    static PromisedCall update(String name) {
-        return new PromisedCall(name, LatencyPromise.UPDATES);
+    static PromisedCall register(String name) {
+        return new PromisedCall(name, LatencyPromise.REGISTERS);
+    }
+
+    static PromisedCall ordered(String name) {
+        return new PromisedCall(name, LatencyPromise.ORDERED);
     }
 
     @Override

@@ -70,7 +70,8 @@ final class SickReport {
                 p99("S1 reads", LatencyPromise.READS),
                 new SickFigure("S1 failed reads", run -> run.failed(true, 0), 0),
                 p99("S2 writes", LatencyPromise.WRITES),
-                p99("S3 updates", LatencyPromise.UPDATES),
+                p99("S3 registers", LatencyPromise.REGISTERS),
+                p99("S3 updates and deletes", LatencyPromise.ORDERED),
                 new SickFigure("failed writes", run -> run.failed(false, 0), NO_LIMIT),
                 new SickFigure(
                         "S4 of those, unexcused",

@@ -9,6 +9,7 @@ import io.whorl.core.version.DotSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
  * ACTIVE     writes are admitted at once
  *     another node claims the role             → IDLE; the claim is granted once the admitted writes have completed
  *     the slots change, or a peer comes back   → IDLE
+ *     the lane has stood still                 → IDLE
  *     this node is demoted                     → IDLE
  * </pre>
  *
@@ -43,7 +45,7 @@ import org.slf4j.LoggerFactory;
  *       predecessor's {@link UpdateFences} need not move.
  * </ul>
  *
- * <p>A silent node is passed over, so both sides of a network partition keep working.
+ * <p>A node that is silent for longer than a pause is passed over, so both sides of a network partition keep working.
  *
  * <p>Source: Ricart and Agrawala, "An Optimal Algorithm for Mutual Exclusion in Computer Networks", CACM 1981. Here a
  * claimant polls, so that it can tell a busy node from a silent one, and a node keeps the role until it is claimed.
@@ -79,6 +81,9 @@ final class CoordinatorRole {
 
     /** The latest round; null if this node has never claimed the role. */
     private ClaimRound round;
+
+    /** Whether one more round follows the current one if that is not final, although no write waits. */
+    private boolean isRenewing;
 
     // Those of the last activation.
     private long slotsEpoch;
@@ -175,9 +180,10 @@ final class CoordinatorRole {
     /** Called when a round has ended without giving this node the role. */
     void onRoundNotFinal() {
         lastClaimAt = shard.now();
-        if (waiting.isEmpty()) {
+        if (waiting.isEmpty() && !isRenewing) {
             phase = RolePhase.IDLE;
         } else {
+            isRenewing = false;
             begin(round.next());
         }
     }
@@ -192,6 +198,7 @@ final class CoordinatorRole {
         LOG.debug("Node {} coordinates the updates of {}; passed over a peer: {}", shard.self(), scope, passedOver);
         phase = RolePhase.ACTIVE;
         successor = null;
+        isRenewing = false;
         slotsEpoch = scope.slotsEpoch(shard);
         activatedAt = shard.now();
         hasPassedOver = passedOver;
@@ -201,8 +208,36 @@ final class CoordinatorRole {
         writes.forEach(this::admit);
     }
 
-    /** Called when another node may coordinate, or may have done so. This node needs new grants then. */
-    void revoke() {
+    /**
+     * Called when another node may have coordinated without this node's grant. The next write then claims the role again. If that
+     * would cost the write a round trip to a distant zone, the claim begins at once.
+     */
+    void renew() {
+        Optional<BucketDefinition> bucket = shard.state().bucket(scope.replica().bucket());
+        boolean claimsNow = phase != RolePhase.IDLE
+                && bucket.filter(this::leadsDistantPeers).isPresent();
+        revoke();
+        isRenewing = claimsNow;
+        if (claimsNow && phase == RolePhase.IDLE) {
+            claim(bucket.orElseThrow());
+        }
+    }
+
+    void renewIfMoved() {
+        if (phase == RolePhase.ACTIVE && slotsEpoch != scope.slotsEpoch(shard)) {
+            renew();
+        }
+    }
+
+    private boolean leadsDistantPeers(BucketDefinition bucket) {
+        return scope.hasDistantPeer(shard)
+                && !shard.roles().isResigning()
+                && !shard.peers().isDemoted(shard.self())
+                && shard.slots(scope.replica(), bucket).updateCoordinators().indexOf(shard.self()) == 0;
+    }
+
+    private void revoke() {
+        isRenewing = false;
         if (phase == RolePhase.CLAIMING) {
             round.invalidate();
         } else {

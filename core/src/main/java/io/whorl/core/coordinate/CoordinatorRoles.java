@@ -47,6 +47,11 @@ public final class CoordinatorRoles {
     /** The epoch in which the cluster's level last changed the order of {@link KeySlots#updateCoordinators}. */
     private long reorderedEpoch;
 
+    /** When the lane was last seen running, and when its repair timer is due, by the {@link DeadlineClock}. */
+    private long ranAt;
+
+    private long timerDueAt;
+
     private boolean isResigning;
 
     /** Whether the previous call of {@link #resign} found updates in flight, and when the first call found none. */
@@ -71,6 +76,7 @@ public final class CoordinatorRoles {
      * @param coordinate must complete or release the write that it is given
      */
     public void submit(RequestParameters params, Callback<WriteResult> caller, Consumer<OrderedWrite> coordinate) {
+        checkForPause();
         OrderScope scope = OrderScope.of(params);
         CoordinatorRole role = roles.get(scope);
         if (role == null) {
@@ -86,6 +92,31 @@ public final class CoordinatorRoles {
         role.submit(new OrderedWrite(shard, role, params, caller, coordinate), params.bucket());
     }
 
+    /** Called whenever the lane sets its repair timer, which shows that it runs even while it has no updates. */
+    public void onTimerSet(long delayNanos) {
+        checkForPause();
+        timerDueAt = ranAt + delayNanos;
+    }
+
+    /**
+     * Renews the roles if the lane has stood still for so long that its peers may have passed over it. Their claims are then still in
+     * its queue, behind writes that it must not admit. An idle lane sets long timers, and cannot tell idleness from a pause. It
+     * keeps only the roles that are expensive to claim, and only if the timer is not late.
+     */
+    private void checkForPause() {
+        long now = shard.deadlineClock().now();
+        boolean mayHavePaused = now - ranAt >= PeerMonitor.MAX_PAUSE_NANOS;
+        ranAt = now;
+        if (mayHavePaused) {
+            boolean isTimerLate = now - timerDueAt >= PeerMonitor.SILENCE_NANOS;
+            roles.forEach((scope, role) -> {
+                if (isTimerLate || !scope.hasDistantPeer(shard)) {
+                    role.renew();
+                }
+            });
+        }
+    }
+
     private CoordinatorRole roleOf(OrderScope scope) {
         return roles.computeIfAbsent(scope, absent -> new CoordinatorRole(shard, scope));
     }
@@ -97,7 +128,7 @@ public final class CoordinatorRoles {
     private boolean isInitialCoordinator(OrderScope scope, RequestParameters params) {
         long createdEpoch = scope.replica().bucket();
         return params.keySlots(shard).updateCoordinators().indexOf(shard.self()) == 0
-                && scope.peers(shard).stream().anyMatch(shard.peers()::isDistant)
+                && scope.hasDistantPeer(shard)
                 && Math.max(scope.slotsEpoch(shard), reorderedEpoch) <= createdEpoch
                 && declaredEpoch < createdEpoch
                 && scope.peers(shard).stream()
@@ -288,7 +319,7 @@ public final class CoordinatorRoles {
         }
         roles.forEach((scope, role) -> {
             if (scope.peers(shard).contains(peer)) {
-                role.revoke();
+                role.renew();
             }
         });
     }
@@ -297,6 +328,11 @@ public final class CoordinatorRoles {
     public void forget(NodeId peer) {
         roles.values().forEach(role -> role.forget(peer));
         arrivals.remove(peer);
+    }
+
+    /** Called once the lane and its requests have adopted a newer state. */
+    public void onStateAdopted() {
+        roles.values().forEach(CoordinatorRole::renewIfMoved);
     }
 
     /** @param older null if the lane has had no state */

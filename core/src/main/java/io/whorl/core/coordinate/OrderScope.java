@@ -30,6 +30,10 @@ public record OrderScope(ReplicaId replica, boolean local) {
                 .toList();
     }
 
+    boolean hasDistantPeer(ShardContext shard) {
+        return shard.peers().hasDistantPeers() && peers(shard).stream().anyMatch(shard.peers()::isDistant);
+    }
+
     long slotsEpoch(ShardContext shard) {
         return shard.state().layout().slotChangeEpoch(replica.partition());
     }

@@ -65,16 +65,11 @@ public final class PeerHealth {
     }
 
     /**
-     * Returns false if the peer is closing, disconnected or silent. The failure detector alone does not decide that, because
-     * a node that has just restarted serves requests while it is still suspected, or marked dead.
+     * Returns false if the peer is closing, disconnected, dead or presumed down. A suspicion does not count, because a pause
+     * causes one too. A node that has just restarted serves requests while it is still marked dead.
      */
     public boolean mayBeServing(NodeId peer) {
-        if (monitor.isSilent(peer)) {
-            return false;
-        }
-        return network.isReachable(peer)
-                ? !network.isSuspected(peer) || !network.isQuiet(peer, QUIET_NANOS)
-                : network.isArriving(peer);
+        return !monitor.isPresumedDown(peer) && (network.isReachable(peer) || network.isArriving(peer));
     }
 
     /** See {@link PeerNetwork#isConnected}. */

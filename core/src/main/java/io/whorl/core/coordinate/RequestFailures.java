@@ -19,6 +19,7 @@ public final class RequestFailures {
     private static final String BEYOND_QUORUM = "a replica that is being moved, or a node in another zone";
 
     private static final long TOO_LATE_RETRY_NANOS = 1_000_000L;
+    private static final String TOO_LATE = " could not begin before its deadline; nothing was done";
 
     private RequestFailures() {}
 
@@ -272,7 +273,12 @@ public final class RequestFailures {
 
     /** A write has not begun by its deadline. */
     public static Failure tooLate(String subject) {
-        return overloaded(TOO_LATE_RETRY_NANOS, subject + " could not begin before its deadline; nothing was done");
+        return overloaded(TOO_LATE_RETRY_NANOS, subject + TOO_LATE);
+    }
+
+    /** Returns true for a failure from {@link #tooLate}. On the wire, only its text tells it from an overload. */
+    public static boolean isTooLate(Failure failure) {
+        return failure.kind() == FailureType.OVERLOADED && failure.detail().endsWith(TOO_LATE);
     }
 
     /** The node is closing or closed. */

@@ -136,7 +136,9 @@ public final class SubtotalClaims {
 
     private boolean canGrant(NodeId node) {
         return node.equals(shard.self())
-                || (shard.peers().mayBeServing(node) && shard.peers().supportsWriteOrder(node));
+                || (shard.peers().mayBeServing(node)
+                        && !shard.isSilent(node)
+                        && shard.peers().supportsWriteOrder(node));
     }
 
     /** Returns the subtotals for which an add is to write a carry. Must be called in the same step as the write. */

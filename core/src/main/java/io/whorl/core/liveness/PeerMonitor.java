@@ -25,8 +25,9 @@ import org.slf4j.LoggerFactory;
  *     the probe is answered in time         → healthy: the request itself was slow, or was lost
  *     the probe is answered late            → sick
  *     the peer sends nothing                → silent
- * silent     as overdue; even requests that need one particular node pass over the peer
+ * silent     as overdue; requests that need a leader go to the next node
  *     the peer sends anything               → overdue
+ *     the silence outlasts a pause          → presumed down: claims and deletes pass over the peer
  * sick       new requests avoid the peer, and probes keep sampling it
  *     its {@link Setback} ends              → healthy, partition by partition
  * cold       a peer that connects while others serve requests is treated as sick, and a late request prolongs that
@@ -45,6 +46,12 @@ public final class PeerMonitor {
 
     /** An overdue peer is silent once it has sent nothing for this long, plus its round trip. */
     public static final long SILENCE_NANOS = 700_000_000L;
+
+    /** A pause below this length, such as a garbage collection, must not make updates concurrent. */
+    public static final long MAX_PAUSE_NANOS = 2_000_000_000L;
+
+    /** A silence of this length is more than a pause. The margin lets a peer that continues send its first message. */
+    public static final long PRESUMED_DOWN_NANOS = MAX_PAUSE_NANOS + 200_000_000L;
 
     /** A {@link #check} fails after this time even if the peer is not silent. */
     public static final long MAX_CHECK_NANOS = 1_000_000_000L;
@@ -287,17 +294,21 @@ public final class PeerMonitor {
         return watched != null && watched.isOverdue();
     }
 
-    /** Returns true if the peer may be passed over although a request needs that very node. */
+    /** Returns true if the peer has stopped answering. It may only be paused. */
     public boolean isSilent(NodeId peer) {
         WatchedPeer watched = peers.get().get(peer);
         return watched != null && watched.isSilent();
     }
 
-    /** Returns how long a request that waits for {@link #isSilent} need not look again. */
-    public long nanosUntilSilent(NodeId peer) {
+    /** Returns true if the peer has been silent for longer than a pause, so that updates may be ordered without it. */
+    public boolean isPresumedDown(NodeId peer) {
         WatchedPeer watched = peers.get().get(peer);
-        return Math.max(
-                TICK_NANOS, watched == null ? 0 : watched.maxSilenceNanos(lane.nanoTime()) - watched.silenceNanos());
+        return watched != null && watched.isPresumedDown();
+    }
+
+    /** Returns how long a request that waits for {@link #isPresumedDown} need not look again. */
+    public long nanosUntilPresumedDown(NodeId peer) {
+        return Math.max(TICK_NANOS, Math.min(SILENCE_NANOS, PRESUMED_DOWN_NANOS - silenceNanos(peer)));
     }
 
     /** Returns for how long an overdue peer has sent nothing, and 0 for any other node. */

@@ -18,9 +18,6 @@ final class WatchedPeer {
     /** How often an unanswered probe is sent again, and how often a sick peer is sampled. */
     private static final long PROBE_INTERVAL_NANOS = 200_000_000L;
 
-    /** A peer that was silent recently is silent again after this time. Its roles are already moving to other nodes. */
-    private static final long RELAPSE_SILENCE_NANOS = 180_000_000L;
-
     /** Shorter delays are avoided, but not reported. */
     private static final long REPORTED_NANOS = 100_000_000L;
 
@@ -50,13 +47,12 @@ final class WatchedPeer {
     private long probeBeganAt;
     private long probeSentAt;
     private volatile long probeWaitedNanos;
-    private long longestSilenceNanos;
+    private volatile long longestSilenceNanos;
 
     /** Whether another peer has been responding meanwhile. If none has, the fault may be on this side. */
     private boolean hasAlternative;
 
     private volatile boolean isOverdue;
-    private volatile boolean isSilent;
 
     /** Whether a message has arrived since the last tick. It ends a silence at once. */
     private volatile boolean wasActive;
@@ -175,7 +171,7 @@ final class WatchedPeer {
         probeWaitedNanos = 0;
         silenceNanos = 0;
         longestSilenceNanos = 0;
-        isSilent = false;
+
         isOverdue = false;
     }
 
@@ -201,7 +197,8 @@ final class WatchedPeer {
         boolean hasSent = wasActive;
         probeWaitedNanos += isProbed() ? ranNanos : 0;
         isOverdue |= (isRequestLate && !hasSent) || probeWaitedNanos >= lateNanos;
-        setSilence(isOverdue && !hasSent ? silenceNanos + ranNanos : 0, now);
+        silenceNanos = isOverdue && !hasSent ? silenceNanos + ranNanos : 0;
+        longestSilenceNanos = Math.max(longestSilenceNanos, silenceNanos);
         if (hasSent) {
             wasActive = false;
         }
@@ -230,16 +227,6 @@ final class WatchedPeer {
             setback = Setback.ofColdStart(now);
         }
         return isLate;
-    }
-
-    private void setSilence(long nanos, long now) {
-        silenceNanos = nanos;
-        longestSilenceNanos = Math.max(longestSilenceNanos, silenceNanos);
-        isSilent = silenceNanos >= maxSilenceNanos(now);
-    }
-
-    long maxSilenceNanos(long now) {
-        return (hasStalled(now) ? RELAPSE_SILENCE_NANOS : PeerMonitor.SILENCE_NANOS) + roundTripNanos;
     }
 
     // ---- verdicts
@@ -293,14 +280,22 @@ final class WatchedPeer {
     }
 
     boolean isSilent() {
-        return isOverdue && ((!wasActive && isSilent) || isUnanswering());
+        return isOverdue
+                && (silenceNanos() >= PeerMonitor.SILENCE_NANOS + roundTripNanos || isUnanswering(probeWaitedNanos));
+    }
+
+    /** A peer may pause again before its lane has reached the probe, so the longest silence does not count against the probe. */
+    boolean isPresumedDown() {
+        return isOverdue
+                && (silenceNanos() >= PeerMonitor.PRESUMED_DOWN_NANOS + roundTripNanos
+                        || isUnanswering(probeWaitedNanos - longestSilenceNanos));
     }
 
     /** The round trip of a slow peer is no excuse, because the queue of a saturated link keeps lengthening it. */
-    private boolean isUnanswering() {
+    private boolean isUnanswering(long waitedNanos) {
         return isSlow
-                ? Math.max(probeWaitedNanos, roundTripNanos) >= MAX_UNANSWERED_NANOS
-                : probeWaitedNanos >= MAX_UNANSWERED_NANOS + roundTripNanos;
+                ? Math.max(waitedNanos, roundTripNanos) >= MAX_UNANSWERED_NANOS
+                : waitedNanos >= MAX_UNANSWERED_NANOS + roundTripNanos;
     }
 
     long silenceNanos() {

@@ -4,6 +4,7 @@ import io.whorl.core.congestion.Backoff;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.RandomSource;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /**
  * Schedules the anti-entropy rounds of one lane. Rounds run once per interval, and back off exponentially while they
@@ -22,15 +23,20 @@ final class RepairScheduler {
     private final RandomSource random;
     private final long interval;
     private final BooleanSupplier round;
+    private final LongConsumer onTimerSet;
     private Lane.Timer timer;
     private int idleRounds;
 
-    /** @param round runs one round, and returns true if it found work or has work left */
-    RepairScheduler(Lane lane, RandomSource random, long interval, BooleanSupplier round) {
+    /**
+     * @param round runs one round, and returns true if it found work or has work left
+     * @param onTimerSet receives the delay until each round, in nanoseconds
+     */
+    RepairScheduler(Lane lane, RandomSource random, long interval, BooleanSupplier round, LongConsumer onTimerSet) {
         this.lane = lane;
         this.random = random;
         this.interval = interval;
         this.round = round;
+        this.onTimerSet = onTimerSet;
     }
 
     /** Schedules the next round, which in turn schedules its successor. */
@@ -45,6 +51,7 @@ final class RepairScheduler {
                 onActivity();
             }
         });
+        onTimerSet.accept(delay + jitter);
     }
 
     /** Resets the backoff after activity on the lane that may concern other replicas. */

@@ -153,8 +153,8 @@ public final class Shard {
         directReads = new DirectReader(nodeContext, services.timestamps(), unguardedLane);
         parked = new ParkedMessages(options.get(NodeOptions.INBOX).bytes());
         epochExchange = new EpochExchange(nodeContext, cluster);
-        repairScheduler =
-                new RepairScheduler(lane, random, options.nanos(NodeOptions.REPAIR_INTERVAL), this::runRepairRound);
+        repairScheduler = new RepairScheduler(
+                lane, random, options.nanos(NodeOptions.REPAIR_INTERVAL), this::runRepairRound, this::onRepairTimerSet);
 
         replicas = new ReplicaRegistry(this::wake);
         syncs = new SyncScheduler(
@@ -439,6 +439,7 @@ public final class Shard {
             repairScheduler.start();
             vacancies.declareIfStarting(context.peerIncarnations().keySet());
         }
+        context.roles().onStateAdopted();
         handover.onStateAdopted();
         epochExchange.onStateChanged();
         for (ParkedMessage message : parked.takeAll()) {
@@ -536,6 +537,10 @@ public final class Shard {
     private void onDisturbance() {
         repairScheduler.onActivity();
         antiEntropy.onDisturbance();
+    }
+
+    private void onRepairTimerSet(long delayNanos) {
+        context.roles().onTimerSet(delayNanos);
     }
 
     private boolean runRepairRound() {

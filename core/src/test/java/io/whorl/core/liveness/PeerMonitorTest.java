@@ -277,15 +277,28 @@ class PeerMonitorTest implements PeerMonitor.PeerProber {
     }
 
     @Test
-    void a_peer_that_relapses_is_passed_over_sooner_and_avoided_for_longer() {
+    void a_peer_that_relapses_is_avoided_for_longer() {
         pauseA(1_000);
         load(2_000);
         pauseA(1_000);
-        load(260);
-        assertThat(monitor.isSilent(A)).isTrue();
-
-        load(7_500);
+        load(7_760);
         assertThat(monitor.sickPeers()).extracting(SickPeer::symptom).containsExactly(Symptom.PAUSED);
+    }
+
+    @Test
+    void a_peer_is_presumed_down_only_when_its_silence_outlasts_a_pause() {
+        for (int pause = 0; pause < 3; pause++) {
+            pauseA(2_000);
+            load(1_990);
+            assertThat(monitor.isSilent(A)).isTrue();
+            assertThat(monitor.isPresumedDown(A)).isFalse();
+            load(500);
+        }
+
+        pauseA(10_000);
+        load(2_500);
+
+        assertThat(monitor.isPresumedDown(A)).isTrue();
     }
 
     @Test

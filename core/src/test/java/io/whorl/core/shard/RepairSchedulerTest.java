@@ -15,10 +15,15 @@ class RepairSchedulerTest {
     private final SteppedLane lane = new SteppedLane();
     private final List<Long> rounds = new ArrayList<>();
     private boolean busy;
-    private final RepairScheduler scheduler = new RepairScheduler(lane, new ZeroRandom(), INTERVAL, () -> {
-        rounds.add(lane.now);
-        return busy;
-    });
+    private final RepairScheduler scheduler = new RepairScheduler(
+            lane,
+            new ZeroRandom(),
+            INTERVAL,
+            () -> {
+                rounds.add(lane.now);
+                return busy;
+            },
+            delay -> {});
 
     @Test
     void rounds_that_find_work_run_once_per_interval() {

@@ -28,7 +28,7 @@ final class ReportWait {
 
     /**
      * Returns true if a delete still waits for the node. It passes over a silent or suspected node within half of its timeout.
-     * It never passes over a node that is only slow, because that node still applies updates.
+     * A node that is only slow still applies updates, so the delete waits for it unless it is too far away to respond in time.
      */
     boolean continuesForDelete(NodeId node, long deadlineNanos) {
         PeerHealth peers = shard.peers();
@@ -38,6 +38,10 @@ final class ReportWait {
             return continuesFor(
                     node,
                     Math.min(halfTimeNanos, PeerHealth.MAX_ARRIVAL_NANOS + peers.roundTripNanos(node)) - waitedNanos);
+        }
+        // A round trip varies, and a second step may have to follow it.
+        if (peers.distanceNanos(node) > halfTimeNanos + halfTimeNanos / 2) {
+            return false;
         }
         long silenceNanos = peers.isUnresponsive(node)
                 ? waitedNanos
@@ -63,7 +67,7 @@ final class ReportWait {
         cancel();
         if (remainingNanos > 0) {
             timer = shard.schedule(
-                    Math.min(remainingNanos, shard.peers().monitor().nanosUntilSilent(node)), recheck);
+                    Math.min(remainingNanos, shard.peers().monitor().nanosUntilPresumedDown(node)), recheck);
         } else {
             shard.peers().onTimeout(node);
         }

@@ -50,7 +50,7 @@ import java.util.function.Consumer;
  *
  * <p>Because a forward that gets no response is never retried, a replica node that is overdue, suspected or quiet is
  * {@linkplain io.whorl.core.coordinate.HeldForwards checked} first. If the node does not respond to the check, a
- * sloppy write skips it, and a write that needs a replica node tries it last.
+ * sloppy write skips it, and a write that needs a replica node tries it last. An update skips no node that may only be paused.
  *
  * <p>A replica node rejects the forward if it knows newer slots, or is about to give up its slot. The epoch with that
  * change is then on its way, and the write restarts when it arrives. If the slots change while a replica node is
@@ -255,7 +255,7 @@ public final class WriteForwarder
             if (candidate.equals(shard.self()) || !shard.heldForwards().holdIfNeeded(candidate, params, this)) {
                 continue;
             }
-            if (mayFallBack() && shard.peers().isProbablyUnreachable(candidate)) {
+            if (mayFallBack() && shard.peers().isProbablyUnreachable(candidate) && !mayHaveRole(candidate)) {
                 // The check continues without this write. A response shows later writes that the node is back.
                 candidates.remove(i--);
                 checksFallbacks = true;
@@ -295,6 +295,11 @@ public final class WriteForwarder
         return !params.strict() && !write.needsReplicas();
     }
 
+    /** Returns true if this write is an update that would be concurrent with those of the node if it fell back. */
+    private boolean mayHaveRole(NodeId node) {
+        return write.needsFirstReplica() && shard.peers().mayBeServing(node);
+    }
+
     @Override
     public void onChecked(NodeId node, boolean responded) {
         endCheck(node, responded || keepsPlaceWhileSlow(node));
@@ -320,7 +325,12 @@ public final class WriteForwarder
             return;
         }
         if (!isUsable && candidates.remove(node)) {
-            if (mayFallBack()) {
+            if (mayHaveRole(node)) {
+                candidates.add(node);
+                if (shard.heldForwards().holdIfNeeded(node, params, this)) {
+                    pendingChecks.add(node);
+                }
+            } else if (mayFallBack()) {
                 checksFallbacks = true;
             } else {
                 candidates.add(node);
@@ -482,7 +492,9 @@ public final class WriteForwarder
     }
 
     private void onForwardFailed(NodeId from, Failure failure) {
-        if (failure.outcome() == Outcome.NOT_APPLIED && RETRIABLE_ELSEWHERE.contains(failure.kind())) {
+        if (RequestFailures.isTooLate(failure)) {
+            onTooLate(failure);
+        } else if (failure.outcome() == Outcome.NOT_APPLIED && RETRIABLE_ELSEWHERE.contains(failure.kind())) {
             lastFailure = failure;
             if (!params.strict() && failure.kind() != FailureType.NODE_CLOSED) {
                 giveUpLastResort();
@@ -491,6 +503,18 @@ public final class WriteForwarder
             onRejected("node " + from + " responded with " + failure.kind() + " (" + failure.detail() + ")");
         } else {
             fail(failure);
+        }
+    }
+
+    /**
+     * A node whose clock has jumped ahead takes a write to be late. Its response has corrected this node's bound of that clock,
+     * so the next attempt is in time. The node is healthy, and a write that fell back would be missing from the next read.
+     */
+    private void onTooLate(Failure failure) {
+        if (params.isTooLate(shard) || params.remainingNanos(shard) <= OVERLOAD_DELAY_NANOS) {
+            fail(failure);
+        } else {
+            restart();
         }
     }
 

@@ -264,7 +264,11 @@ class UpdateAndDeleteTest extends KeyRaceFixture {
         world.loses = message -> message.to() == first || message.from() == first;
 
         RecordingCallback<WriteResult> delete = second.write(bucket, KEY, DELETE, 0);
-        world.run(1_100);
+        world.run(2_000);
+        assertThat(delete.isDone())
+                .as("has passed over a node that may only be paused")
+                .isFalse();
+        world.run(400);
         assertThat(delete.result).isNotNull();
 
         RecordingCallback<WriteResult> next = second.write(bucket, KEY, DELETE, 0);

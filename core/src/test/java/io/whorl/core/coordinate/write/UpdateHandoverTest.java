@@ -12,7 +12,10 @@ import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.state.ClusterChange;
 import io.whorl.core.testing.RecordingCallback;
+import io.whorl.core.testing.TestWorld;
 import io.whorl.core.version.DotSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -100,6 +103,53 @@ class UpdateHandoverTest extends KeyRaceFixture {
 
         assertThat(next.result.conflict()).isPresent();
         assertValues("book+pen");
+    }
+
+    @Test
+    void a_predecessor_grants_no_claim_while_an_admitted_write_is_still_reading() {
+        startEmpty(BucketOptions.builder().counters());
+        closeFirst();
+        Mutation addAndGet = Mutation.addition(1, 0).returningTotal();
+        release(List.of(second.write(bucket, KEY, addAndGet, 0)));
+        world.holds = message -> message.to() == second && message.is(ReplicaMessage.ReadResponse.class);
+        RecordingCallback<WriteResult> reading = second.write(bucket, KEY, addAndGet, 0);
+        world.until(() -> !world.held.isEmpty());
+        startFirstBehind();
+
+        RecordingCallback<WriteResult> next = first.write(bucket, KEY, addAndGet, 0);
+        world.run(200);
+
+        assertThat(next.isDone()).isFalse();
+        release(List.of(reading, next));
+        assertThat(List.of(reading.result.total(), next.result.total())).containsExactly(2L, 3L);
+    }
+
+    @Test
+    void a_successor_catches_up_with_every_grant_and_not_only_with_the_last() {
+        start(BucketOptions.builder().writeQuorum(1));
+        ReadResult old = read(second, 2);
+        closeFirst();
+        world.holds = message -> message.to() == third && (isWrite(message) || message.is(RepairMessage.class));
+        assertThat(await(update(second, "book+pen", old)).failure).isNull();
+        startFirstBehind();
+        world.delays = message -> message.from() == third ? 10 * TestWorld.MILLISECOND : 0;
+
+        assertThat(await(update("book+ink", old)).result.conflict()).isPresent();
+    }
+
+    @Test
+    void a_coordinator_claims_the_role_again_after_the_slots_have_changed() {
+        startEmpty(BucketOptions.builder(), 1);
+
+        NodeId removed = third.id();
+        third.kill();
+        await(first.change(new ClusterChange.Remove(removed)));
+        world.until(() -> first.node.state().orElseThrow().layout().moves().isEmpty());
+        world.sent.clear();
+
+        release(List.of(update("book", read(first, 2))));
+
+        assertThat(world.sent).anyMatch(message -> message.from() == first && message.is(Claim.class));
     }
 
     @Test

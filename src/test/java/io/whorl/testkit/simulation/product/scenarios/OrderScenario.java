@@ -6,6 +6,7 @@ import io.whorl.api.Conflicts;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Quorums;
 import io.whorl.api.WhorlException;
+import io.whorl.core.config.Config;
 import io.whorl.core.config.InboxLimits;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.ring.KeyHash;
@@ -68,6 +69,8 @@ public final class OrderScenario implements Scenario {
     /** Only without fallback nodes. With them, O3 does not cover a put that a node rejects for over a second. */
     private boolean hasSmallInbox;
 
+    private boolean hasPauses;
+
     @Override
     public void run(World newWorld) throws InterruptedException {
         world = newWorld;
@@ -112,10 +115,11 @@ public final class OrderScenario implements Scenario {
     private void startCluster(int nodes, SplitMixRandom random) throws InterruptedException {
         hasSmallInbox = nodes <= REPLICAS && world.random("inbox").chance(0.5);
         InboxLimits inbox = hasSmallInbox ? PlannedChanges.SMALL_INBOX : InboxLimits.DEFAULT;
+        hasPauses = world.random("pauses").chance(0.7);
         cluster = world.cluster("simulated")
                 .nodes(nodes)
                 .without(EnumSet.allOf(FaultClass.class))
-                .options(config -> config.with(NodeOptions.INBOX, inbox))
+                .options(config -> withDetector(config).with(NodeOptions.INBOX, inbox))
                 .start();
         for (SimulatedHost from : cluster.registry().all()) {
             for (SimulatedHost to : cluster.registry().all()) {
@@ -124,6 +128,11 @@ public final class OrderScenario implements Scenario {
                 }
             }
         }
+    }
+
+    /** A failure detector that probes much more often than by default would declare a paused node dead. */
+    private Config withDetector(Config config) {
+        return hasPauses ? config.with(NodeOptions.PROBE_INTERVAL, Duration.ofSeconds(1)) : config;
     }
 
     /** Makes two rolling restarts and some of the other changes, in random order. */
@@ -141,6 +150,9 @@ public final class OrderScenario implements Scenario {
                 changes.overload();
                 isOverloaded = false;
             });
+        }
+        if (hasPauses) {
+            tasks.add(changes::pause);
         }
         while (!tasks.isEmpty()) {
             tasks.remove(random.below(tasks.size())).run();

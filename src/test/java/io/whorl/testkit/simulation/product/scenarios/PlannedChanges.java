@@ -15,13 +15,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What happens to a cluster without any failure: orderly restarts, joins, leaves and overload. */
+/** What happens to a cluster without any failure: orderly restarts, joins, leaves, overload and short pauses. */
 final class PlannedChanges {
     /** With this inbox, an overloaded node rejects requests. With the default one, they wait in a long queue. */
     static final InboxLimits SMALL_INBOX = new InboxLimits(24, InboxLimits.DEFAULT.bytes());
 
     private static final Duration WAIT_LIMIT = Duration.ofMinutes(5);
     private static final long OVERLOADED_TASK_NANOS = 8 * Kernel.MILLI;
+    private static final long MAX_PAUSE_NANOS = 2 * Kernel.SECOND;
+    private static final int MAX_PAUSES = 3;
     private static final int FLOOD_TICKS = 25;
     private static final int PUTS_PER_TICK = 20;
     private static final Duration TICK = Duration.ofMillis(40);
@@ -105,6 +107,20 @@ final class PlannedChanges {
         host.disk().faults().setMeanTaskNanos(0);
         world.await("the flood has ended", () -> puts.stream().allMatch(CompletableFuture::isDone));
         log(host + " has recovered");
+    }
+
+    /** Pauses one node up to three times in a row, as its garbage collector would. */
+    void pause() throws InterruptedException {
+        SimulatedHost host = random.pick(cluster.hosts());
+        for (int left = 1 + random.below(MAX_PAUSES); left > 0; left--) {
+            announce(host, "pauses");
+            long nanos = random.between(MAX_PAUSE_NANOS / 4, MAX_PAUSE_NANOS);
+            host.pauseUntil(world.now() + nanos);
+            world.sleep(Duration.ofNanos(nanos));
+            log(host + " continues");
+            sleepUpTo(random.chance(0.5) ? 50 * Kernel.MILLI : Kernel.SECOND);
+        }
+        world.sleep(Duration.ofSeconds(1));
     }
 
     private void announce(SimulatedHost host, String step) throws InterruptedException {

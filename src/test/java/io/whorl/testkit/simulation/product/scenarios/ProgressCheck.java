@@ -98,8 +98,14 @@ final class ProgressCheck {
             long handoverNanos = HANDOVER_ROUND_TRIPS * 2 * SickScenario.SLOW_LINK_NANOS;
             return kind.limitNanos + Math.max(0, handoverNanos - (looksDistant ? 0 : sinceSickened));
         }
-        // A delete waits for the coordinator of updates until that is silent.
-        return kind.limitNanos + (kind == CallKind.DELETE ? Math.max(0, PeerMonitor.SILENCE_NANOS - sinceSickened) : 0);
+        if (kind != CallKind.UPDATE && kind != CallKind.DELETE) {
+            return kind.limitNanos;
+        }
+        // These wait for the coordinator of updates until it continues, or is presumed down.
+        return kind.limitNanos
+                + (sickness == Sickness.STUTTERING
+                        ? SickScenario.STUTTER_NANOS
+                        : Math.max(0, PeerMonitor.PRESUMED_DOWN_NANOS - sinceSickened));
     }
 
     void report() {

@@ -44,6 +44,7 @@ public final class SickScenario implements Scenario {
     private static final Duration CALL_INTERVAL = Duration.ofMillis(12);
     private static final long LOCAL_LATENCY_NANOS = 2 * Kernel.MILLI;
     static final long SLOW_LINK_NANOS = 150 * Kernel.MILLI;
+    static final long STUTTER_NANOS = Kernel.SECOND;
     private static final int STORED_KEYS = 64;
     private static final int PARTITIONS = 8;
 
@@ -145,8 +146,8 @@ public final class SickScenario implements Scenario {
         switch (sickness) {
             case FROZEN -> sick.pauseUntil(end);
             case STUTTERING -> {
-                for (long after = 0; after < SICK_TIME.toNanos(); after += 2 * Kernel.SECOND) {
-                    world.kernel().after(after, () -> sick.pauseUntil(world.now() + Kernel.SECOND));
+                for (long after = 0; after < SICK_TIME.toNanos(); after += 2 * STUTTER_NANOS) {
+                    world.kernel().after(after, () -> sick.pauseUntil(world.now() + STUTTER_NANOS));
                 }
             }
             case HANGING_DISK -> sick.disk().faults().hangUntil(end);

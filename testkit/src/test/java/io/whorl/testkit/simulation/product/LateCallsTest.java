@@ -13,8 +13,12 @@ import io.whorl.api.Registers;
 import io.whorl.api.Sets;
 import io.whorl.api.WhorlException;
 import io.whorl.core.message.ClientMessage;
+import io.whorl.core.message.HintMessage.StoreHint;
+import io.whorl.core.message.Message;
 import io.whorl.internal.call.CallFormat;
+import io.whorl.testkit.simulation.world.Kernel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -119,6 +123,29 @@ class LateCallsTest {
             cluster.hosts().get(0).clock().jump(3_600_000);
             counters.add("k", 1);
             assertThat(counters.get("k")).isEqualTo(1);
+        });
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void a_step_of_all_clocks_neither_fails_a_call_nor_sends_it_to_fallback_nodes(ChangingCall kind) {
+        VirtualTime.run(world -> {
+            SimulatedCluster cluster =
+                    world.cluster("simulated").nodes(5).maxLatency(Kernel.MILLI).start();
+            cluster.hosts().forEach(host -> host.disk().faults().preventStalls());
+            kind.call.accept(cluster.node(0));
+            cluster.settle();
+            List<Message> hints = new ArrayList<>();
+            cluster.network().conditions().lostMessages =
+                    (to, message) -> message instanceof StoreHint && hints.add(message);
+
+            for (int node = 0; node < 5; node++) {
+                texts(cluster.node(node)).put("k", "first");
+                cluster.hosts().forEach(host -> host.clock().jump(600_000));
+                kind.call.accept(cluster.node(node));
+            }
+
+            assertThat(hints).isEmpty();
         });
     }
 }
