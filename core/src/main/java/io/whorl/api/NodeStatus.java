@@ -23,7 +23,7 @@ import java.util.OptionalLong;
  * @param retiring the number of partitions with a former replica that has not been dropped yet
  * @param replicas the number of replicas on this node
  * @param catchingUp the number of those replicas that do not serve strict reads yet, because a power loss may have
- *     rolled them back
+ *     rolled them back, or because they were rebuilt while a node of another zone was down
  * @param inDoubt the replicas on this node that are quarantined because of unreadable data
  * @param storageFull whether the last disk write was rejected for lack of space
  * @param silentLanes the lanes that did not respond in time because a disk or CPU is stalled. Their replicas are

@@ -270,7 +270,13 @@ public final class Replica implements SyncScheduler.Participant {
         return health() == ReplicaHealth.HEALTHY || (local && isCaughtUpWithZone());
     }
 
-    /** Returns true if the replica is behind after a power loss, but only as far as other zones are concerned. */
+    /** Marks a healthy replica as one that may lack acknowledged writes. The mark is durable after the next sync. */
+    public void markBehind(String reason) {
+        maintenance().markBehind(reason);
+        caughtUpWithZone = false;
+    }
+
+    /** Returns true if the replica is behind, but only as far as other zones are concerned. */
     public boolean isCaughtUpWithZone() {
         return caughtUpWithZone && health() == ReplicaHealth.BEHIND;
     }

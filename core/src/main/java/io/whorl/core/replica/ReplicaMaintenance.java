@@ -106,6 +106,14 @@ public final class ReplicaMaintenance {
         return healthTracker.isRefilled(store.seen());
     }
 
+    void markBehind(String reason) {
+        steps.run(() -> {
+            healthTracker.markBehind(reason);
+            store.suspendLockFreeReads();
+            store.resumeLockFreeReads();
+        });
+    }
+
     /** Marks the replica as healthy, because it is rebuilt, has caught up, or its loss was accepted. */
     public void markHealthy() {
         steps.run(() -> {

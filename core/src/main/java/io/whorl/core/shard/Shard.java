@@ -209,7 +209,7 @@ public final class Shard {
                 nodeContext, outbox, context, ownsPartition, registersOfPartition, random.fork("registers"));
         statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, registers, gauges);
         SlotMover.TransferServices transferServices = new SlotMover.TransferServices(
-                replicas, antiEntropy, stops, roster::erase, registers::areSettled, cluster.moves());
+                replicas, antiEntropy, recovery, stops, roster::erase, registers::areSettled, cluster.moves());
         transfers = new SlotMover(context, transferServices, ownsPartition, options.nanos(NodeOptions.EXCLUDE_AFTER));
         handover =
                 new HintDispatcher(context, hints, requestIds, options.get(NodeOptions.HINTS), random.fork("handover"));

@@ -12,7 +12,9 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.state.ClusterChange;
+import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.version.DotSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +34,7 @@ import java.util.function.ToIntFunction;
  * COPYING         all data of the old owner is durable here, and the old owner has stopped serving reads
  *                 (if it stays unreachable and the other slots have every acknowledged write, EXCLUDED is proposed)
  * EXCLUDED        all data of enough other replicas is durable here that every write quorum included one of them
+ *                 (or, while nodes of other zones are down, the replica is durably marked as behind)
  * ADDING          the same; and one of them has stopped serving reads, if this node alone could acknowledge a write
  * REMOVING        this replica's data is durable on enough remaining replicas, and this node has stopped serving reads
  * REMOVING_LOST   always
@@ -55,6 +58,7 @@ final class DrivenMove {
     private final Set<NodeId> stopRequested = new TreeSet<>();
     private final Map<Long, InitialSeenSet> initialSeenSets = new TreeMap<>();
 
+    private final Set<Long> durablyBehind = new TreeSet<>();
     private long unreachableSince = -1;
     private boolean syncing;
     private boolean stopped;
@@ -229,22 +233,43 @@ final class DrivenMove {
         boolean satisfied = true;
         for (BucketDefinition bucket : buckets) {
             ReplicaSlots slots = slots(bucket);
-            int completeSources = 0;
+            List<NodeId> missing = new ArrayList<>(sources(slots));
             for (NodeId source : sources(slots)) {
                 if (queries.seen(source, bucket.number()).isEmpty()) {
                     queries.query(source, false);
                 } else if (hasAllDataOf(bucket, source)) {
-                    completeSources++;
+                    missing.remove(source);
                 }
             }
+            int completeSources = sources(slots).size() - missing.size();
             int needed = requiredSources.applyAsInt(slots);
             if (bugs.has(PlantedBug.TOO_FEW_SOURCES)) {
                 needed = move.phase() == MovePhase.EXCLUDED ? Math.min(1, needed) : needed;
             }
-            satisfied &= completeSources >= needed;
+            satisfied &= completeSources >= needed
+                    || (zones.mayRebuildWithout(bucket, missing)
+                            && (completeSources >= slots.sourcesForCatchUp(shard.self()) || catchesUpLater(bucket)));
             satisfied &= hasWritesOfOwnZone(bucket);
         }
         return satisfied;
+    }
+
+    /**
+     * Marks the replica as behind, so that strict reads do not trust it before it has heard from the missing sources. Returns
+     * true once the mark is durable, and the replica can serve local reads.
+     */
+    private boolean catchesUpLater(BucketDefinition bucket) {
+        Replica replica = services.replicas().get(new ReplicaId(bucket.number(), move.partition()));
+        if (replica.health() == ReplicaHealth.HEALTHY) {
+            replica.markBehind(
+                    "it was rebuilt while a replica node of another zone was down, and has not caught up with that node yet");
+            services.recovery().add(replica);
+            durablyBehind.remove(bucket.number());
+        }
+        if (replica.isCaughtUpWithZone() && !durablyBehind.contains(bucket.number())) {
+            shard.syncs().afterSync(() -> durablyBehind.add(bucket.number()));
+        }
+        return replica.isCaughtUpWithZone() && durablyBehind.contains(bucket.number());
     }
 
     /**

@@ -4,6 +4,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.repair.AntiEntropy;
+import io.whorl.core.repair.ReplicaRecovery;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.replica.ReplicaRegistry;
@@ -59,6 +60,7 @@ public final class SlotMover {
     public record TransferServices(
             ReplicaRegistry replicas,
             AntiEntropy antiEntropy,
+            ReplicaRecovery recovery,
             StoppedReads stops,
             Consumer<ReplicaId> erase,
             RegisterTransferCheck registers,

@@ -2,10 +2,12 @@ package io.whorl.core.transfer;
 
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.Move;
 import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.ZoneSlots;
 import io.whorl.core.version.DotSet;
 import java.util.List;
@@ -86,6 +88,27 @@ final class ZoneHandover {
         long reachable =
                 others(slots, outgoing).stream().filter(shard::isReachable).count();
         return reachable + slots.readQuorum() > slots.readSlotCount();
+    }
+
+    /**
+     * Returns true if the rebuild of a removed node's slot may end before it has the data of the given sources, because they
+     * are down in other zones. Overlapping quorums need their sources to reject the reads of the old epoch.
+     */
+    boolean mayRebuildWithout(BucketDefinition bucket, List<NodeId> missing) {
+        ClusterState state = shard.state();
+        ReplicaSlots slots = state.slots(bucket, move.partition());
+        NodeId self = shard.self();
+        boolean isOwnerRemoved = move.outgoing()
+                .flatMap(state::member)
+                .filter(owner -> owner.status() == Member.MembershipStatus.REMOVED)
+                .isPresent();
+        return isOwnerRemoved
+                && ZoneSlots.mayHaveLocalWrites(state, self)
+                && slots.readQuorum() + slots.writeQuorum() <= slots.readSlotCount()
+                && slots.readers().size() - missing.size() >= slots.readQuorum()
+                && missing.stream()
+                        .noneMatch(node ->
+                                shard.isReachable(node) || state.zoneOf(node).equals(state.zoneOf(self)));
     }
 
     private boolean isCopiedWithinZone() {

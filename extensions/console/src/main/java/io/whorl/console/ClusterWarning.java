@@ -126,7 +126,7 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
         if (status.catchingUp() > 0) {
             warnings.add(new ClusterWarning(
                     false,
-                    status.address() + " is catching up after a possible power loss.",
+                    status.address() + " is catching up after a possible power loss or a rebuild.",
                     "Wait. Its replicas serve strict reads again once they have heard from their peers."));
         }
     }

@@ -102,6 +102,14 @@ public final class HealthTracker {
         return new QuarantinedException(mark.reason(), cause);
     }
 
+    /** Marks a healthy replica as behind. The mark is durable after the next sync. */
+    public void markBehind(String reason) {
+        HealthMark behind = HealthMark.behind(reason);
+        storage.apply(new WriteBatch().put(Space.META, ReplicaKeys.health(id), StoredValueCodec.sealHealth(behind)));
+        mark = behind;
+        markStored = true;
+    }
+
     private void storeMark() {
         // Remove the origin, because the replica's subtotals may differ from the copies that its peers have.
         storage.apply(new WriteBatch()

@@ -5,8 +5,8 @@ public enum ReplicaHealth {
     /** The replica has every write that it acknowledged, and serves all requests. */
     HEALTHY,
     /**
-     * A power loss may have undone acknowledged writes. The replica serves no strict read until it has caught up with
-     * enough peers.
+     * The replica may lack acknowledged writes, after a power loss or a rebuild without another zone. It serves no strict
+     * read until it has caught up with enough peers.
      */
     BEHIND,
     /**
