@@ -12,8 +12,15 @@ import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on virtual time bodies that only read, and are so slow that each run meets a writer. */
 class ReadOnlyTransactionTest {
@@ -150,12 +157,12 @@ class ReadOnlyTransactionTest {
     }
 
     @Test
-    void a_body_that_is_slow_before_reading_a_new_register_keeps_its_reservations() {
+    void a_body_that_works_briefly_before_reading_a_new_register_keeps_its_reservations() {
         run(() -> {
             long beyondHead = transact(tx -> {
                 long head = read(tx, "head");
                 world.spawn("writer", this::append);
-                workFor(Duration.ofSeconds(7));
+                workFor(Duration.ofMillis(400));
                 return read(tx, "entry-" + (head + 1));
             });
 
@@ -223,5 +230,70 @@ class ReadOnlyTransactionTest {
 
             assertThat(log.asMap()).containsEntry("sum", 3L);
         });
+    }
+
+    /** Repeats a write while reports keep reading new keys. The reports commit when the writes have ended. */
+    private void besideSlowReports(int reports, boolean storesResult, Runnable write) throws InterruptedException {
+        List<CompletableFuture<Void>> done = new ArrayList<>();
+        for (int report = 0; report < reports; report++) {
+            Duration step = Duration.ofMillis(600 + 37 * report);
+            done.add(world.spawn(
+                    "report",
+                    () -> cluster.node(2).transact(TIMEOUT, tx -> {
+                        long head = read(tx, "head");
+                        for (int i = 0; i < 10; i++) {
+                            read(tx, "line-" + head + "-" + i);
+                            workFor(step);
+                        }
+                        if (storesResult) {
+                            tx.put(log, "result", head);
+                        }
+                        return head;
+                    })));
+        }
+        for (long end = world.now() + TIMEOUT.toNanos() / 2; world.now() < end; ) {
+            write.run();
+            world.sleep(Duration.ofMillis(400));
+        }
+        done.forEach(world.home().platform()::join);
+    }
+
+    @ParameterizedTest(name = "the report stores its result: {0}")
+    @ValueSource(booleans = {false, true})
+    void a_slow_report_makes_no_update_fail(boolean storesResult) {
+        run(() -> besideSlowReports(
+                1,
+                storesResult,
+                () -> assertThat(log.update("head", head -> head.orElseThrow() + 1)
+                                .value())
+                        .isPositive()));
+    }
+
+    @ParameterizedTest(name = "the report stores its result: {0}; the writer works for {1} ms")
+    @CsvSource({"false, 0", "false, 3000", "true, 0"})
+    void a_slow_report_makes_no_transaction_fail(boolean storesResult, int workMillis) {
+        run(() -> besideSlowReports(1, storesResult, () -> {
+            long written = cluster.node(1).transact(Duration.ofSeconds(5), tx -> {
+                long next = read(tx, "head") + 1;
+                workFor(Duration.ofMillis(workMillis));
+                tx.put(log, "head", next);
+                tx.put(log, "copy-0", next);
+                return next;
+            });
+            assertThat(log.get("copy-0").orElseThrow().value()).isEqualTo(written);
+        }));
+    }
+
+    @Test
+    void many_slow_reports_leave_time_for_a_queue_of_updates() {
+        run(() -> besideSlowReports(8, false, () -> {
+            long before = log.get("head").orElseThrow().value();
+            Stream.generate(() ->
+                            log.with(Duration.ofSeconds(1)).async().update("head", head -> head.orElseThrow() + 1))
+                    .limit(10)
+                    .toList()
+                    .forEach(world.home().platform()::join);
+            assertThat(log.get("head").orElseThrow().value()).isEqualTo(before + 10);
+        }));
     }
 }

@@ -1,6 +1,7 @@
 package io.whorl.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.Tls;
 import io.whorl.Whorl;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the transaction of a client without the right to write commits, however busy the writers are. */
+/** Tests that the transaction of a client without the right to write commits, and cannot block the writers. */
 @Tag("slow")
 class ReservationAccessTest {
     private static WhorlBuilder builder(TestAuthority authority, String name) {
@@ -31,7 +32,7 @@ class ReservationAccessTest {
     }
 
     @Test
-    void a_slow_reader_commits_although_each_run_reads_new_registers_and_meets_a_change(@TempDir Path directory) {
+    void a_client_that_may_only_read_blocks_no_change_even_if_its_body_writes(@TempDir Path directory) {
         TestAuthority authority = new TestAuthority(directory, "bank");
         Path access = authority.write("access", "report read accounts");
         try (Whorl node = builder(authority, "node")
@@ -45,25 +46,25 @@ class ReservationAccessTest {
             Registers<String, Long> accounts = node.registers("accounts", Codec.utf8(), Codec.int64());
             Registers<String, Long> readOnly = report.registers("accounts", Codec.utf8(), Codec.int64());
 
-            LoadPacer pacer = new LoadPacer(Duration.ofMillis(200));
+            LoadPacer pacer = new LoadPacer(Duration.ofMillis(500));
             List<CompletableFuture<?>> changes = new ArrayList<>();
 
-            boolean wasOvertaken = report.transact(tx -> {
-                tx.get(readOnly, "alice");
-                CompletableFuture<?> change = accounts.async().update("alice", old -> old.orElse(0L) + 1);
-                changes.add(change);
-                for (int i = 0; !change.isDone() && i < 25; i++) {
-                    tx.get(readOnly, "other-" + changes.size() + "-" + i); // keeps the body from counting as stalled
-                    pacer.afterRequest();
-                }
-                boolean isOvertaken = change.isDone();
-                tx.get(readOnly, "last-" + changes.size()); // no snapshot has this register
-                return isOvertaken;
-            });
-
-            changes.forEach(CompletableFuture::join);
-            assertThat(wasOvertaken).isFalse();
-            assertThat(accounts.asMap().get("alice")).isEqualTo(changes.size());
+            // The exception of a stale run counts as a conflict, so the second run asks to reserve for its put.
+            assertThatThrownBy(() -> report.transact(tx -> {
+                        tx.put(readOnly, "alice", tx.get(readOnly, "alice").orElse(0L) + 100);
+                        tx.get(readOnly, "bob");
+                        if (changes.size() < 2) {
+                            CompletableFuture<?> change = accounts.async().update("alice", old -> old.orElse(0L) + 1);
+                            changes.add(change);
+                            for (int i = 0; !change.isDone(); i++) {
+                                tx.get(readOnly, "other-" + i); // keeps the body from counting as stalled
+                                pacer.afterRequest();
+                            }
+                        }
+                        throw new IllegalStateException("cancelled");
+                    }))
+                    .hasMessage("cancelled");
+            assertThat(accounts.asMap().get("alice")).isEqualTo(2);
 
             long seenDespiteChanges = report.transact(tx -> {
                 long balance = tx.get(readOnly, "alice").orElseThrow();

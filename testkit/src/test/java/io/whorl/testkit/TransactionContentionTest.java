@@ -24,7 +24,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests on virtual time that transactions and plain changes of the same registers all make progress. */
@@ -211,9 +210,9 @@ class TransactionContentionTest {
         });
     }
 
-    @ParameterizedTest(name = "writes {0}, for {1} s")
-    @CsvSource({"alice, 3", "carol, 3", "carol, 12"})
-    void a_body_that_outlasts_the_timeout_of_plain_changes_commits_in_its_second_run(String written, int seconds) {
+    @ParameterizedTest(name = "for {0} s")
+    @ValueSource(ints = {3, 12})
+    void a_body_that_outlasts_the_timeout_of_plain_changes_commits_in_its_second_run(int seconds) {
         run(() -> {
             cluster.network()
                     .slow(
@@ -241,7 +240,7 @@ class TransactionContentionTest {
                     },
                     () -> client.transact(Duration.ofMinutes(1), tx -> {
                         runs.incrementAndGet();
-                        tx.put(accounts, written, tx.get(accounts, "alice").orElseThrow());
+                        tx.put(accounts, "alice", tx.get(accounts, "alice").orElseThrow());
                         return think(Duration.ofSeconds(seconds));
                     }));
 

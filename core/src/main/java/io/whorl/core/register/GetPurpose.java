@@ -20,7 +20,7 @@ public enum GetPurpose {
     PRECEDES_CHANGE(3),
     /** Only makes the writer read the register. The response has no result. */
     PREFETCH(4),
-    /** Reserves the register for a transaction that only reads it; see {@link RegisterReservations}. */
+    /** Reserves the register for a transaction that only reads it; see {@link RegisterOperation#forReader}. */
     RESERVE_TO_READ(5),
     /** Extends a reservation. The response has no result. */
     RENEW(6),

@@ -85,6 +85,24 @@ public record RegisterOperation(
         return GetPurpose.of(type, expected) == GetPurpose.NEEDS_AGE;
     }
 
+    /** Returns true if this is a get that reserves its register. */
+    public boolean reserves() {
+        GetPurpose purpose = GetPurpose.of(type, expected);
+        return purpose == GetPurpose.RESERVE_TO_READ || purpose == GetPurpose.RESERVE_TO_CHANGE;
+    }
+
+    /** Returns this reserving get as that of a caller that writes nothing, whose reservation soon yields to writers. */
+    public RegisterOperation forReader() {
+        return new RegisterOperation(
+                        key,
+                        type,
+                        GetPurpose.RESERVE_TO_READ.code(),
+                        RegisterReservations.READER_OPERATION_ID,
+                        null,
+                        maybeSent)
+                .withPriority(priority);
+    }
+
     /** Returns true if this is a get that only extends or ends a reservation. */
     public boolean maintainsReservation() {
         return priority != 0 && GetPurpose.of(type, expected).maintainsReservation();

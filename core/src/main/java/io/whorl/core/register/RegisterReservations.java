@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -32,6 +34,9 @@ import java.util.function.Consumer;
  *       next plain change overtakes the younger transactions, so that they cannot starve its caller.
  * </ul>
  *
+ * <p>Reading a register never makes its writers fail: a request that waits in order to change it ends the reservations that
+ * only read, while it still has time. See {@link ReservationMode}.
+ *
  * <p>A reservation ends when its transaction changes the register or releases it, or when it is not renewed. It only delays
  * requests and fails attempts, so safety does not depend on it, and a new writer starts without reservations.
  *
@@ -41,6 +46,18 @@ import java.util.function.Consumer;
 public final class RegisterReservations {
     /** The priority of a transaction that has reserved nothing. */
     public static final long YOUNGEST = Long.MAX_VALUE;
+
+    /** Like {@link #YOUNGEST}, for a transaction that has no time to run again for the sake of a reader. */
+    public static final long YOUNGEST_BEFORE_READERS = YOUNGEST - 1;
+
+    /**
+     * Marks a reservation as {@link ReservationMode#READER}. Part of the wire format. An older writer ignores the id, whereas it would
+     * reserve nothing for an unknown {@link GetPurpose}.
+     */
+    static final long READER_OPERATION_ID = 2;
+
+    /** Enough for a reader to wait for the commits in flight, and then to read its registers twice. */
+    private static final int READER_ROUND_TRIPS = 16;
 
     /** A reservation ends if it is not renewed for this long, because its caller may have died. */
     public static final long LEASE_NANOS = 1_000_000_000L;
@@ -56,6 +73,9 @@ public final class RegisterReservations {
     private final RegisterContext context;
     private final Map<ByteKey, ReservedRegister> registers = new TreeMap<>();
 
+    /** The registers that readers cannot reserve for one lease, so that a series of readers leaves the writers time. */
+    private final Set<ByteKey> closedToReaders = new TreeSet<>();
+
     RegisterReservations(RegisterContext context) {
         this.context = context;
     }
@@ -65,9 +85,13 @@ public final class RegisterReservations {
         GetPurpose purpose = GetPurpose.of(request.type(), request.expected());
         boolean hasPriority = request.priority() != NO_PRIORITY;
         if (purpose == GetPurpose.RESERVE_TO_CHANGE || hasPriority && purpose == GetPurpose.RESERVE_TO_READ) {
-            registers
-                    .computeIfAbsent(new ByteKey(request.key()), ReservedRegister::new)
-                    .onReserve(request, purpose, execute, respond);
+            ByteKey key = new ByteKey(request.key());
+            ReservationMode mode = ReservationMode.of(purpose, request.operation());
+            if (mode == ReservationMode.READER && closedToReaders.contains(key)) {
+                execute.run();
+            } else {
+                registers.computeIfAbsent(key, ReservedRegister::new).onReserve(request, mode, execute, respond);
+            }
             return;
         }
         ReservedRegister register = registers.isEmpty() ? null : registers.get(new ByteKey(request.key()));
@@ -115,11 +139,39 @@ public final class RegisterReservations {
                 request.request(), request.replica(), RegisterWriterStatus.REFUSED, 0, RESERVED);
     }
 
+    private long readerLeaseNanos(RegisterWriterRequest request) {
+        long roundTripNanos = context.slots(request.replica())
+                .map(slots -> Math.max(context.distanceNanos(slots), context.usualResponseNanos(slots)))
+                .orElse(0L);
+        return Math.min(LEASE_NANOS + READER_ROUND_TRIPS * roundTripNanos, MAX_WAIT_NANOS);
+    }
+
+    /** What a transaction does with a register, from the weakest claim to the strongest. */
+    private enum ReservationMode {
+        /** It writes nothing at all. The reservation is not renewed, and a writer waits for a quarter of its timeout at most. */
+        READER,
+        /** It reads this register, and writes others. A writer waits for two thirds of its timeout at most. */
+        SHARED,
+        /** It changes this register. */
+        EXCLUSIVE;
+
+        static ReservationMode of(GetPurpose purpose, long operationId) {
+            if (purpose == GetPurpose.RESERVE_TO_CHANGE) {
+                return EXCLUSIVE;
+            }
+            return operationId == READER_OPERATION_ID ? READER : SHARED;
+        }
+
+        boolean isAtLeast(ReservationMode other) {
+            return compareTo(other) >= 0;
+        }
+    }
+
     private static final class Reservation {
         /** The position among the register's reservations, in order of arrival. */
         long arrival;
 
-        boolean isExclusive;
+        ReservationMode mode;
         long endsAt;
     }
 
@@ -127,7 +179,7 @@ public final class RegisterReservations {
         final boolean isChange;
         final BooleanSupplier mustWait;
         final Runnable execute;
-        Lane.Timer timeout;
+        final List<Lane.Timer> timers = new ArrayList<>();
 
         WaitingRequest(boolean isChange, BooleanSupplier mustWait, Runnable execute) {
             this.isChange = isChange;
@@ -155,26 +207,32 @@ public final class RegisterReservations {
 
         void onReserve(
                 RegisterWriterRequest request,
-                GetPurpose purpose,
+                ReservationMode mode,
                 Runnable execute,
                 Consumer<RegisterWriterResponse> respond) {
             long priority = request.priority();
-            boolean isExclusive = purpose == GetPurpose.RESERVE_TO_CHANGE;
+            boolean isExclusive = mode == ReservationMode.EXCLUSIVE;
+            long endsAt =
+                    context.now() + (mode == ReservationMode.READER ? readerLeaseNanos(request) : leaseNanos(request));
             Reservation reservation = byPriority.get(priority);
             if (reservation == null) {
                 reservation = new Reservation();
                 reservation.arrival = arrivals++;
-                reservation.endsAt = context.now() + leaseNanos(request);
+                reservation.endsAt = endsAt;
                 byPriority.put(priority, reservation);
                 scheduleExpiry(priority, reservation);
             } else if (priority != NO_PRIORITY) {
-                renew(priority);
+                reservation.endsAt = endsAt;
             }
-            reservation.isExclusive = isExclusive;
+            reservation.mode = mode;
+            ReservationMode weakestRival = isExclusive ? ReservationMode.READER : ReservationMode.EXCLUSIVE;
             // The sender repeats a rejected get, and the reservation keeps its place meanwhile.
             WaitingRequest get = new WaitingRequest(
-                    false, () -> byPriority.containsKey(priority) && hasOlderRival(priority, isExclusive), execute);
+                    false, () -> byPriority.containsKey(priority) && hasOlderRival(priority, weakestRival), execute);
             executeOrHold(get, request.timeoutNanos(), () -> respond.accept(rejection(request)));
+            if (isExclusive) {
+                limitWaitForReads(get, request);
+            }
         }
 
         private long leaseNanos(RegisterWriterRequest request) {
@@ -184,11 +242,11 @@ public final class RegisterReservations {
                     : LEASE_NANOS;
         }
 
-        private boolean hasOlderRival(long priority, boolean isExclusive) {
+        private boolean hasOlderRival(long priority, ReservationMode weakest) {
             if (priority > NO_PRIORITY) {
                 for (Reservation older :
                         byPriority.subMap(NO_PRIORITY, false, priority, false).values()) {
-                    if (isExclusive || older.isExclusive) {
+                    if (older.mode.isAtLeast(weakest)) {
                         return true;
                     }
                 }
@@ -197,7 +255,10 @@ public final class RegisterReservations {
         }
 
         void onPrepare(RegisterWriterRequest request, Runnable execute, Consumer<RegisterWriterResponse> respond) {
-            if (hasOlderRival(request.priority(), true)) {
+            // A transaction with reservations has already waited for the readers.
+            ReservationMode weakestRival =
+                    request.priority() == YOUNGEST ? ReservationMode.READER : ReservationMode.SHARED;
+            if (hasOlderRival(request.priority(), weakestRival)) {
                 respond.accept(notApplied(request));
             } else {
                 changeForTransaction(request, execute);
@@ -218,7 +279,7 @@ public final class RegisterReservations {
 
         void onPlainChange(RegisterWriterRequest request, Runnable execute, Consumer<RegisterWriterResponse> respond) {
             // A transaction on one register commits with a plain change.
-            if (request.priority() != NO_PRIORITY && !hasOlderRival(request.priority(), true)) {
+            if (request.priority() != NO_PRIORITY && !hasOlderRival(request.priority(), ReservationMode.SHARED)) {
                 changeForTransaction(request, execute);
             } else if (request.expected() > replacedVersion && byPriority.firstKey() > overtakesAfter) {
                 overtakesAfter = YOUNGEST;
@@ -228,7 +289,7 @@ public final class RegisterReservations {
                 BooleanSupplier mustWait = () -> request.expected() > replacedVersion
                         && (request.priority() == NO_PRIORITY
                                 ? byPriority.values().stream().anyMatch(found -> found.arrival < arrival)
-                                : hasOlderRival(request.priority(), true));
+                                : hasOlderRival(request.priority(), ReservationMode.SHARED));
                 WaitingRequest change = new WaitingRequest(true, mustWait, execute);
                 executeOrHold(change, request.timeoutNanos() / 4 * 3, () -> {
                     if (byPriority.tailMap(NO_PRIORITY, false).isEmpty()) {
@@ -237,6 +298,37 @@ public final class RegisterReservations {
                         respond.accept(rejection(request));
                     }
                 });
+                limitWaitForReads(change, request);
+            }
+        }
+
+        private void limitWaitForReads(WaitingRequest writer, RegisterWriterRequest request) {
+            if (!waiting.contains(writer)) {
+                return;
+            }
+            long timeoutNanos = request.timeoutNanos();
+            endReadsAfter(writer, Math.min(timeoutNanos / 4, readerLeaseNanos(request)), ReservationMode.READER);
+            // With more time, the sender repeats the request after its rejection.
+            if (timeoutNanos < 2 * MAX_WAIT_NANOS) {
+                endReadsAfter(writer, timeoutNanos / 3 * 2, ReservationMode.SHARED);
+            }
+        }
+
+        private void endReadsAfter(WaitingRequest writer, long nanos, ReservationMode strongest) {
+            long beforeRejection = Math.min(nanos, MAX_WAIT_NANOS - LEASE_NANOS);
+            writer.timers.add(context.schedule(beforeRejection, () -> {
+                if (waiting.contains(writer)) {
+                    endReads(strongest);
+                }
+            }));
+        }
+
+        private void endReads(ReservationMode strongest) {
+            if (byPriority.values().removeIf(reservation -> strongest.isAtLeast(reservation.mode))) {
+                if (closedToReaders.add(key)) {
+                    context.schedule(LEASE_NANOS, () -> closedToReaders.remove(key));
+                }
+                onReleased();
             }
         }
 
@@ -246,16 +338,16 @@ public final class RegisterReservations {
                 return;
             }
             waiting.add(request);
-            request.timeout = context.schedule(Math.min(maxNanos, MAX_WAIT_NANOS), () -> {
+            request.timers.add(context.schedule(Math.min(maxNanos, MAX_WAIT_NANOS), () -> {
                 if (waiting.remove(request)) {
                     onTimeout.run();
                 }
-            });
+            }));
         }
 
         void renew(long priority) {
             Reservation reservation = byPriority.get(priority);
-            if (reservation != null) {
+            if (reservation != null && reservation.mode != ReservationMode.READER) {
                 reservation.endsAt = context.now() + LEASE_NANOS;
             }
         }
@@ -267,6 +359,8 @@ public final class RegisterReservations {
                 }
                 if (reservation.endsAt - context.now() > 0) {
                     scheduleExpiry(priority, reservation);
+                } else if (reservation.mode == ReservationMode.READER && !waiting.isEmpty()) {
+                    endReads(ReservationMode.READER);
                 } else {
                     release(priority);
                 }
@@ -275,6 +369,10 @@ public final class RegisterReservations {
 
         void release(long priority) {
             byPriority.remove(priority);
+            onReleased();
+        }
+
+        private void onReleased() {
             if (byPriority.isEmpty()) {
                 registers.remove(key);
             }
@@ -287,7 +385,7 @@ public final class RegisterReservations {
             for (WaitingRequest request : List.copyOf(waiting)) {
                 if (request.isChange == changes && !request.mustWait.getAsBoolean()) {
                     waiting.remove(request);
-                    request.timeout.cancel();
+                    request.timers.forEach(Lane.Timer::cancel);
                     request.execute.run();
                 }
             }

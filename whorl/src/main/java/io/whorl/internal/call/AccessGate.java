@@ -67,6 +67,18 @@ public final class AccessGate {
                 : Optional.of(TransactionBucket.RESERVED);
     }
 
+    /** Returns an authorized call as it may run. A client that may not write to a bucket reserves its registers only as a reader. */
+    @SuppressWarnings("unchecked") // a RegisterCall is replaced with another one
+    public <R> DataCall<R> restrict(Optional<List<String>> names, DataCall<R> call, Optional<String> bucket) {
+        if (call instanceof DataCall.RegisterCall get
+                && get.operation().reserves()
+                && denialReason(names, Set.of(Right.WRITE), bucket).isPresent()) {
+            return (DataCall<R>)
+                    new DataCall.RegisterCall(get.bucket(), get.operation().forReader(), get.options());
+        }
+        return call;
+    }
+
     private Optional<String> denialReason(Optional<List<String>> names, Set<Right> rights, Optional<String> bucket) {
         if (names.isEmpty()) {
             return Optional.empty();

@@ -163,10 +163,11 @@ final class ClientCallServer {
             if (call.newestTimestamp() != 0) {
                 observeTimestamp.accept(call.newestTimestamp());
             }
+            DataCall<R> permitted = gate.restrict(incoming.client.names(), call, bucket.map(BucketDefinition::name));
             DataCall<R> translated = incoming.client.level() >= ClusterLevel.LATEST
-                    ? call
+                    ? permitted
                     : translate(
-                            call,
+                            permitted,
                             incoming.client,
                             name -> state.get().bucket(name).map(BucketDefinition::options));
             long nanos = Math.max(1, incoming.deadline - platform.nanoTime());

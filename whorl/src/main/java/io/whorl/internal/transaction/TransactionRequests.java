@@ -44,6 +44,12 @@ import java.util.function.Supplier;
 final class TransactionRequests implements AutoCloseable {
     private static final long MIN_RETRY_NANOS = 1_000_000L;
 
+    /**
+     * A first attempt yields to readers only if it has time for this many runs of its body. Yielding costs a wait, a second run and
+     * a second commit, which takes several times as many round trips as a short body.
+     */
+    private static final int MIN_RUNS_TO_YIELD = 16;
+
     private final RequestDispatcher requests;
     private final Platform platform;
     private final long timeoutNanos;
@@ -64,9 +70,6 @@ final class TransactionRequests implements AutoCloseable {
     private long requestNanos;
 
     private long runStartedAt;
-
-    /** The time that the current run has spent outside of requests, up to its last read. */
-    private long bodyNanosUntilLastRead;
 
     /** The time that the last failed run has spent outside of requests. */
     private long bodyNanos;
@@ -104,9 +107,6 @@ final class TransactionRequests implements AutoCloseable {
 
     /** Reads the registers for the body. The bound of an absent register is as high as possible, for the sake of its commit. */
     void read(List<UsedRegister> registers) {
-        if (!registers.isEmpty()) {
-            bodyNanosUntilLastRead = platform.nanoTime() - runStartedAt - requestNanos;
-        }
         List<RegisterResult> results;
         if (reservations == null) {
             results = get(registers, register -> plainGet(register, GetPurpose.NEEDS_BOUND));
@@ -136,23 +136,15 @@ final class TransactionRequests implements AutoCloseable {
         }
     }
 
-    /** Returns true if the run that has just failed went on for longer than a reservation lasts after its last read. */
-    boolean wasSlowAfterLastRead() {
-        return bodyNanos - bodyNanosUntilLastRead > RegisterReservations.LEASE_NANOS;
-    }
-
-    /** Lets the reservations of the next run expire if its body goes on for long after its last read. */
-    void reserveOnlyUntilLastRead() {
-        if (reservations != null) {
-            reservations.expectBodyOf(bodyNanosUntilLastRead);
-        }
+    /** Returns true if the body of the run that has just failed could outlast the reservations of a reader. */
+    boolean wasBodySlow() {
+        return bodyNanos > RegisterReservations.LEASE_NANOS / 2;
     }
 
     /** Records that a run of the body begins. */
     void onRun() {
         runStartedAt = platform.nanoTime();
         requestNanos = 0;
-        bodyNanosUntilLastRead = 0;
     }
 
     /** Releases the reservations. */
@@ -166,6 +158,11 @@ final class TransactionRequests implements AutoCloseable {
 
     private long priority() {
         return reservations == null ? 0 : reservations.priority();
+    }
+
+    private long commitPriority(boolean isRetry) {
+        boolean hasTimeToYield = remainingNanos() / MIN_RUNS_TO_YIELD > platform.nanoTime() - runStartedAt;
+        return isRetry || hasTimeToYield ? priority() : RegisterReservations.YOUNGEST_BEFORE_READERS;
     }
 
     /** Requests that may wait for a rival or a backup do not count as load. */
@@ -331,7 +328,8 @@ final class TransactionRequests implements AutoCloseable {
                 used.stream().map(UsedRegister::toEntry).toList();
         List<SwapContent> oldValues = isContended ? List.of() : oldValues(used);
         try {
-            CommitResult result = send(last.bucket(), new CommitRequest(entries, isRetry, oldValues, priority()));
+            CommitResult result =
+                    send(last.bucket(), new CommitRequest(entries, isRetry, oldValues, commitPriority(isRetry)));
             isPaused = result.paused();
             return result.committed();
         } catch (BucketMismatchException e) {

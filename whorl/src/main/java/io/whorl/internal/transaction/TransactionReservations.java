@@ -48,13 +48,8 @@ final class TransactionReservations {
                 .collect(Collectors.toSet());
         // An older writer would hold back the plain change that commits a transaction on one register.
         unrenewedMillis = used.size() == 1 ? 1 : Math.max(MIN_UNRENEWED_MILLIS, 4 * attemptNanos / 1_000_000);
-        expectBodyOf(bodyNanos);
+        maxIdleNanos = ReservationRenewer.RENEWAL_NANOS + 2 * bodyNanos;
         renewer.retain(used.stream().map(UsedRegister::address).toList());
-    }
-
-    /** Sets the time for which the body is expected to need its reservations, apart from its requests. */
-    void expectBodyOf(long nanos) {
-        maxIdleNanos = ReservationRenewer.RENEWAL_NANOS + 2 * nanos;
     }
 
     /** Records that the caller is about to send {@linkplain #reservingGet gets} for the registers. */
@@ -64,9 +59,10 @@ final class TransactionReservations {
 
     RegisterOperation reservingGet(UsedRegister register) {
         boolean changes = register.isChanged() || changed.contains(register.address());
-        return renewer.get(
+        RegisterOperation get = renewer.get(
                 register.key(),
                 changes ? GetPurpose.RESERVE_TO_CHANGE.code() + unrenewedMillis : GetPurpose.RESERVE_TO_READ.code());
+        return changes || !changed.isEmpty() ? get : get.forReader();
     }
 
     /** Releases all registers, but keeps the priority. */

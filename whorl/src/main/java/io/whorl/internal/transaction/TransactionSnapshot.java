@@ -52,9 +52,6 @@ final class TransactionSnapshot {
         readOnlyConflicts++;
         isExtensible = shouldExtend();
         hasTriedToExtend = isExtensible;
-        if (isExtensible || readOnlyConflicts == 1) {
-            requests.reserveOnlyUntilLastRead();
-        }
         take(List.copyOf(registers.values()));
         if (readOnlyConflicts == 1) {
             // Most bodies read the same registers again, and need not hold up their writers.
@@ -63,17 +60,16 @@ final class TransactionSnapshot {
     }
 
     /**
-     * Extending costs a validation for each read. It is worth that if the body is slow after its last read, or if a run has failed
-     * despite its reservations. If extending has just failed, the next run relies on its reservations instead.
+     * Extending costs a validation for each read. It is worth that if the body is slow, or if a run has failed
+     * despite its reservations. If extending has just failed for a fast body, the next run relies on its reservations instead.
      */
     private boolean shouldExtend() {
-        return !hasTriedToExtend
-                && (readOnlyConflicts > 2 || (readOnlyConflicts == 2 && requests.wasSlowAfterLastRead()));
+        return requests.wasBodySlow() ? readOnlyConflicts > 1 : readOnlyConflicts > 2 && !hasTriedToExtend;
     }
 
     /**
-     * Reads the registers until a second read confirms them all. Older transactions can change one in between, and so can
-     * older releases, which ignore its reservation. Pauses then let the writers of the others continue.
+     * Reads the registers until a second read confirms them all. Other transactions can change one in between, and so can
+     * a writer that has no time to wait. Pauses then let the writers of the others continue.
      */
     private void take(List<UsedRegister> all) {
         while (true) {

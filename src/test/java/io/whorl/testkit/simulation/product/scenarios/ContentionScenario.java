@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
@@ -30,8 +31,11 @@ public final class ContentionScenario implements Scenario {
     /** A call may wait for one attempt of each other caller, and an attempt takes up to about 20 round trips. */
     private static final int TIMEOUT_ROUND_TRIPS = 250;
 
-    /** On a slow network, this work outlasts a reservation that is not renewed. */
+    /** On a slow network, this work outlasts the reservations of a reader. */
     private static final int REPORT_ROUND_TRIPS = 10;
+
+    /** A report that works longer before it reads a new key need not commit. */
+    private static final long MAX_WORK_BEFORE_READ_NANOS = 100_000_000L;
 
     private static final int NEAR_SPEEDUP = 10;
     private static final int CALLS_PER_CALLER = 3;
@@ -46,7 +50,7 @@ public final class ContentionScenario implements Scenario {
         INTEREST,
         /** Reads all accounts, and writes nothing. */
         AUDIT,
-        /** Reads the rate, works for a while, and then reads a register that depends on the rate. Writes nothing. */
+        /** Reads the rate, works briefly, reads a register that depends on the rate, and works on. Writes nothing. */
         REPORT,
         /** A transfer that also reads the rate. */
         EXCHANGE,
@@ -162,8 +166,11 @@ public final class ContentionScenario implements Scenario {
             case REPORT ->
                 whorl.transact(timeout, tx -> {
                     long rate = tx.get(bank, RATE).orElse(0L);
-                    Platform.of(whorl).parkNanos(this, reportWork.toNanos());
-                    return tx.get(bank, RATE - 1 - (int) rate);
+                    long earlyNanos = Math.min(reportWork.toNanos(), MAX_WORK_BEFORE_READ_NANOS);
+                    Platform.of(whorl).parkNanos(this, earlyNanos);
+                    Optional<Long> entry = tx.get(bank, RATE - 1 - (int) rate);
+                    Platform.of(whorl).parkNanos(this, reportWork.toNanos() - earlyNanos);
+                    return entry;
                 });
             case SET_RATE -> bank.update(RATE, rate -> rate.orElse(0L) + 1);
             case READ -> bank.getAll(accounts);
