@@ -1,0 +1,93 @@
+package io.whorl.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.storage.directory.DurableMarker;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+
+/** Tests that the engine counts a batch as durable only if a sync has covered it. */
+class WalSyncerTest {
+    @TempDir
+    Path directory;
+
+    private volatile WalSyncer.LogSync logSync = RocksDB::syncWal;
+
+    private RocksStorageEngine open() {
+        return RocksStorageEngine.open(
+                directory, RocksOptions.defaults(), RocksMemory.defaults(), db -> logSync.sync(db));
+    }
+
+    private static void put(StorageEngine engine, int key) {
+        engine.apply(new WriteBatch().put(Space.META, new byte[] {(byte) key}, new byte[] {1}));
+    }
+
+    private static void sync(StorageEngine engine) {
+        CompletableFuture<Void> synced = new CompletableFuture<>();
+        engine.sync(new StorageEngine.SyncCallback() {
+            @Override
+            public void onSuccess() {
+                synced.complete(null);
+            }
+
+            @Override
+            public void onFailure(StorageException failure) {
+                synced.completeExceptionally(failure);
+            }
+        });
+        synced.join();
+    }
+
+    private void assertDurableUpTo(StorageEngine engine, long position) {
+        assertThat(engine.position()).isEqualTo(position);
+        assertThat(DurableMarker.sequenceIn(directory.resolve("DURABLE"))).hasValue(position);
+    }
+
+    @Test
+    void a_batch_that_is_applied_during_a_sync_is_durable_only_after_the_next() {
+        try (RocksStorageEngine engine = open()) {
+            AtomicLong covered = new AtomicLong();
+            put(engine, 1);
+            logSync = db -> {
+                logSync = RocksDB::syncWal;
+                covered.set(db.getLatestSequenceNumber());
+                db.syncWal();
+                put(engine, 2);
+            };
+
+            sync(engine);
+            assertDurableUpTo(engine, covered.get());
+
+            sync(engine);
+            assertDurableUpTo(engine, covered.get() + 1);
+        }
+    }
+
+    @Test
+    void a_failed_sync_makes_nothing_durable_and_ends_all_writes() {
+        try (RocksStorageEngine engine = open()) {
+            put(engine, 1);
+            sync(engine);
+            long before = engine.position();
+            put(engine, 2);
+            logSync = db -> {
+                throw new RocksDBException("the disk is gone");
+            };
+
+            assertThatThrownBy(() -> sync(engine)).hasMessageContaining("the disk is gone");
+
+            assertDurableUpTo(engine, before);
+            assertThatThrownBy(() -> put(engine, 3)).hasMessageContaining("after a failed sync");
+        }
+    }
+}
