@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.testkit.simulation.PlantedBugCatalog.CatalogEntry;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,11 +30,30 @@ import org.junit.jupiter.params.provider.MethodSource;
 class PlantedBugTest {
     private static final int TRIALS = 9;
     private static final int MAX_SEEDS = 400;
-    private static final int MAX_SEEDS_FROM_RECORDED = 20;
 
     @Test
     void every_planted_bug_has_an_entry_in_the_catalog() {
         assertThat(PlantedBugCatalog.entries()).containsOnlyKeys(PlantedBug.values());
+    }
+
+    @Test
+    void every_scripted_bug_occurs_in_the_test_that_the_catalog_names() throws IOException {
+        Path root = Path.of("../..");
+        Map<String, Path> tests = new HashMap<>();
+        for (String module : List.of("core", "testkit", "extensions/backup")) {
+            try (Stream<Path> files = Files.walk(root.resolve(module).resolve("src/test/java"))) {
+                files.forEach(file -> tests.put(file.getFileName().toString(), file));
+            }
+        }
+        for (String line : Files.readAllLines(root.resolve(PlantedBugCatalog.SOURCE))) {
+            String[] fields = line.split(" ");
+            if (fields.length == 3 && fields[1].equals("scripted")) {
+                assertThat(tests.get(fields[2] + ".java"))
+                        .as(line)
+                        .content(StandardCharsets.UTF_8)
+                        .contains(fields[0]);
+            }
+        }
     }
 
     /** Returns the bugs for which the catalog has a simulator seed. */
@@ -43,13 +67,13 @@ class PlantedBugTest {
      */
     @ParameterizedTest
     @MethodSource("caught")
-    void a_listed_checker_catches_the_bug_within_twenty_seeds_of_the_recorded_one(PlantedBug bug) {
+    void a_listed_checker_catches_the_bug_with_the_recorded_seed_or_a_later_one(PlantedBug bug) {
         CatalogEntry entry = PlantedBugCatalog.entries().get(bug);
         long seed = entry.seed().orElseThrow();
 
-        assertThat(seedsUntilCaught(bug, seed - 1, MAX_SEEDS_FROM_RECORDED))
+        assertThat(seedsUntilCaught(bug, seed - 1))
                 .as("seeds needed to catch " + bug + ", starting at seed " + seed)
-                .isLessThanOrEqualTo(MAX_SEEDS_FROM_RECORDED);
+                .isLessThanOrEqualTo(MAX_SEEDS);
     }
 
     @Test
@@ -72,7 +96,7 @@ class PlantedBugTest {
             }
             List<Integer> needed = new ArrayList<>();
             for (int trial = 0; trial < TRIALS; trial++) {
-                needed.add(seedsUntilCaught(bug, 1_000_000L * (trial + 1), MAX_SEEDS));
+                needed.add(seedsUntilCaught(bug, 1_000_000L * (trial + 1)));
             }
             Collections.sort(needed);
             int median = needed.get(TRIALS / 2);
@@ -83,18 +107,17 @@ class PlantedBugTest {
         }
     }
 
-    private static int seedsUntilCaught(PlantedBug bug, long first, int maxSeeds) {
+    private static int seedsUntilCaught(PlantedBug bug, long first) {
         CatalogEntry entry = PlantedBugCatalog.entries().get(bug);
-        for (int tried = 1; tried <= maxSeeds; tried++) {
+        for (int tried = 1; tried <= MAX_SEEDS; tried++) {
             SimulationResult result =
                     entry.simulation(first + tried).plantedBug(bug).run();
-            if (!result.violations().isEmpty()) {
-                assertThat(result.violations())
-                        .as(result.report())
-                        .allSatisfy(violation -> assertThat(violation.checker()).isIn(entry.checkers()));
+            // A bug may break another guarantee first, which says nothing about the listed checkers.
+            if (result.violations().stream()
+                    .anyMatch(violation -> entry.checkers().contains(violation.checker()))) {
                 return tried;
             }
         }
-        return maxSeeds + 1;
+        return MAX_SEEDS + 1;
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -20,8 +21,21 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 class SimulatedSeedsTest {
     private static final String SEEDS_PROPERTY = "whorl.test.simulatedSeeds";
 
+    /** These scenarios depend most on timing, and their turn among all scenarios comes too rarely. */
+    private static final List<String> FREQUENT_SCENARIOS = List.of("order", "sick", "contention");
+
+    /** Each frequent scenario gets one further run for this many seeds. */
+    private static final int SEEDS_PER_EXTRA_RUN = 10;
+
     static List<Simulation> simulations() {
-        return SimulationMain.simulationsFor(1, Integer.getInteger(SEEDS_PROPERTY, 0));
+        int seeds = Integer.getInteger(SEEDS_PROPERTY, 0);
+        List<Simulation> simulations = new ArrayList<>(SimulationMain.simulationsFor(1, seeds));
+        for (int extra = 1; extra <= seeds / SEEDS_PER_EXTRA_RUN; extra++) {
+            for (String scenario : FREQUENT_SCENARIOS) {
+                simulations.add(Simulation.seed(seeds + extra).scenario(scenario));
+            }
+        }
+        return simulations;
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.ring.BucketDefinition;
@@ -26,6 +27,8 @@ import io.whorl.core.version.RetiredIncarnations;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a stream stores its context once for each range of keys, and that records behave as if they stored it. */
 class StreamMergerTest {
@@ -74,6 +77,30 @@ class StreamMergerTest {
         receiver.receive(List.of(replaced));
 
         assertThat(receiver.excerpt(bytes("a")).record().siblings()).hasSize(1);
+    }
+
+    @ParameterizedTest(name = "with the planted bug: {0}")
+    @ValueSource(booleans = {false, true})
+    void only_the_context_of_its_range_lets_a_streamed_record_replace_a_value_on_another_replica(boolean isPlanted) {
+        Replica author = open(new TestStorage(), 3);
+        Dot dot = put(author, "a");
+        IncomingRecord replaced =
+                new IncomingRecord(bytes("a"), author.excerpt(bytes("a")).filled(), DotSet.of(dot));
+        source.receive(List.of(replaced));
+        Dot replacement = put(source, "a");
+        receivePage(null);
+        receiver = Replica.open(
+                ID,
+                BUCKET,
+                storage,
+                new Actor(4, 0, ActorRole.REPLICA),
+                RetiredIncarnations.none(),
+                isPlanted ? PlantedBugs.of(PlantedBug.RANGE_CONTEXT_OMITTED) : PlantedBugs.NONE);
+
+        author.receive(List.of(
+                new IncomingRecord(bytes("a"), receiver.excerpt(bytes("a")).filled(), DotSet.of(replacement))));
+
+        assertThat(author.excerpt(bytes("a")).record().siblings()).hasSize(isPlanted ? 2 : 1);
     }
 
     @Test

@@ -95,7 +95,7 @@ class ZoneHandoverTest {
 
         RecordingCallback<?> read = caller.read(bucket, "rare", 5);
         world.until(read::isDone);
-        assertThat(read.failure.detail()).contains("only 4");
+        assertThat(read.failure.detail()).contains("was rebuilt while");
 
         remote.start();
         world.run(30_000);

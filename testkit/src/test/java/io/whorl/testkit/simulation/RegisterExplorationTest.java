@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("background")
 class RegisterExplorationTest {
     private static final int HISTORIES = Integer.getInteger("whorl.test.histories", 300);
-    private static final int MAX_SEEDS = 200;
+    private static final int MAX_SEEDS = 2_000;
+    private static final int MAX_MEDIAN_SEEDS = 200;
     private static final Set<PlantedBug> SCAN_BUGS =
             Set.of(PlantedBug.REGISTERS_LISTED_BY_ONE, PlantedBug.MINORITY_RECORD_LISTED);
 
@@ -85,17 +86,17 @@ class RegisterExplorationTest {
             System.out.println(bug + ": caught after " + Arrays.toString(needed) + " seeds");
             assertThat(needed[needed.length / 2])
                     .as("median number of seeds needed to catch " + bug)
-                    .isLessThanOrEqualTo(MAX_SEEDS);
+                    .isLessThanOrEqualTo(MAX_MEDIAN_SEEDS);
         });
     }
 
     private static int seedsUntilCaught(PlantedBug bug, long first) {
-        for (int tried = 1; tried <= 2 * MAX_SEEDS; tried++) {
+        for (int tried = 1; tried <= MAX_SEEDS; tried++) {
             if (isCaught(bug, first + tried - 1)) {
                 return tried;
             }
         }
-        return 2 * MAX_SEEDS + 1;
+        return MAX_SEEDS + 1;
     }
 
     private static boolean isCaught(PlantedBug bug, long seed) {
