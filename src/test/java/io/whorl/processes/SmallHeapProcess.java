@@ -3,34 +3,40 @@ package io.whorl.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.BucketOperations;
 import io.whorl.MemoryBudget;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.WhorlClient;
+import io.whorl.api.AsyncBucket;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
-import io.whorl.api.CodecException;
 import io.whorl.api.OverloadedException;
-import io.whorl.api.PartialFailureException;
 import io.whorl.api.Registers;
+import io.whorl.api.Sets;
 import io.whorl.api.View;
 import io.whorl.api.ViewTooLargeException;
 import io.whorl.support.Waits;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Asks for several times its heap in one of several ways, and prints {@code passed} if the nodes hold and recover. */
+/** Asks for much of its heap, or for more, in one of several ways, and prints {@code passed} if the nodes hold and recover. */
 final class SmallHeapProcess {
     private static final int KEYS = 10;
     private static final int VALUE_BYTES = 200_000;
@@ -50,8 +56,9 @@ final class SmallHeapProcess {
             switch (arguments[0]) {
                 case "callbacks" -> slowCallbacks(directory);
                 case "views" -> manyViews(directory);
-                case "keys" -> manyKeys(directory);
-                case "putAll" -> largeMap(directory);
+                case "view" -> viewOfDataInMemory();
+                case "bulk" -> largeBulkCalls(directory);
+                case "buffer" -> reusedBuffer(directory);
                 default -> throw new IllegalArgumentException(arguments[0]);
             }
             System.out.println("passed");
@@ -86,49 +93,75 @@ final class SmallHeapProcess {
         return previous;
     }
 
-    private static void manyKeys(Path directory) {
-        Map<Integer, String> map = new TreeMap<>();
-        IntStream.range(0, 800_000).forEach(key -> map.put(key, "on"));
-        try (Whorl node = node(directory).start()) {
-            Bucket<Integer, String> flags = node.bucket("flags", Codec.int32(), Codec.utf8());
-            List<Runnable> calls = List.of(
-                    () -> flags.putAll(map), () -> flags.deleteAll(map.keySet()), () -> flags.getAll(map.keySet()));
+    private static void viewOfDataInMemory() {
+        try (Whorl node = Whorl.builder().partitions(64).requestTimeout(TIMEOUT).start()) {
+            Bucket<Integer, byte[]> files = node.bucket("files", Codec.int32(), Codec.bytes());
+            IntStream.range(0, 4_000).forEach(key -> files.put(key, new byte[10_000]));
 
-            calls.forEach(call -> assertThatThrownBy(call::run)
-                    .isInstanceOf(OverloadedException.class)
-                    .hasMessageContaining("smaller maps"));
-            assertThat(flags.get(0)).isEmpty();
+            assertThat(files.view().asMap()).hasSize(4_000);
         }
     }
 
-    private static void largeMap(Path directory) {
-        TreeMap<Integer, byte[]> map = new TreeMap<>();
-        IntStream.range(0, 6_500).forEach(key -> map.put(key, new byte[10_000]));
-        byte[] last = map.lastEntry().getValue();
-        AtomicInteger encodings = new AtomicInteger();
-        Codec<byte[]> unreliable = Codec.of(
-                value -> {
-                    if (value == last && encodings.incrementAndGet() != 2) {
-                        throw new IllegalStateException("only the second attempt succeeds");
-                    }
-                    return value;
-                },
-                bytes -> bytes);
-        try (Whorl node = node(directory).start()) {
-            Bucket<Integer, byte[]> files = node.bucket("files", Codec.int32(), unreliable);
+    private static void largeBulkCalls(Path directory) {
+        byte[] value = new byte[50_000];
+        List<Map<Integer, byte[]>> parts = IntStream.range(0, 10)
+                .mapToObj(part -> IntStream.range(80 * part, 80 * part + 80)
+                        .boxed()
+                        .collect(Collectors.toMap(key -> key, key -> value)))
+                .toList();
+        try (Whorl node = node(directory).listen("127.0.0.1", 0).start();
+                WhorlClient client = Whorl.builder()
+                        .contactPoints(node.address())
+                        .requestTimeout(TIMEOUT)
+                        .connect()) {
+            for (BucketOperations whorl : List.of(node, client)) {
+                AsyncBucket<Integer, byte[]> files =
+                        whorl.bucket("files", Codec.int32(), Codec.bytes()).async();
+                parts.stream().map(files::putAll).toList().forEach(CompletableFuture::join);
+                List<CompletableFuture<Integer>> sizes = parts.stream()
+                        .map(part -> files.getAll(part.keySet()).thenApply(Map::size))
+                        .toList();
 
-            assertThatThrownBy(() -> files.async().putAll(map).join())
-                    .hasCauseInstanceOf(OverloadedException.class)
-                    .hasMessageContaining("smaller maps");
-            assertThatThrownBy(() -> files.putAll(map)).isInstanceOf(CodecException.class);
-            assertThat(files.get(0)).isEmpty();
-
-            assertThatThrownBy(() -> files.putAll(map))
-                    .isInstanceOfSatisfying(
-                            PartialFailureException.class,
-                            e -> assertThat(e.failures()).hasSize(1));
-            assertThat(map.keySet()).filteredOn(key -> files.get(key).isEmpty()).containsExactly(map.lastKey());
+                assertThat(sizes).map(CompletableFuture::join).containsOnly(80);
+            }
         }
+    }
+
+    private static void reusedBuffer(Path directory) {
+        ByteBuffer buffer = ByteBuffer.allocate(10_000);
+        try (Whorl node = node(directory).start()) {
+            Bucket<Integer, byte[]> rows = node.bucket("rows", Codec.int32(), Codec.bytes());
+            Sets<Integer, byte[]> sets = node.sets("sets", Codec.int32(), Codec.bytes());
+
+            rows.putAll(new AbstractMap<Integer, byte[]>() {
+                @Override
+                public Set<Entry<Integer, byte[]>> entrySet() {
+                    return generated(
+                            1_500, i -> Map.entry(i, buffer.putInt(0, i).array()));
+                }
+            });
+            sets.addAll(0, generated(3, i -> buffer.putInt(0, i).array()));
+
+            assertThat(IntStream.range(0, 1_500))
+                    .allMatch(i -> ByteBuffer.wrap(rows.get(i).orElseThrow()).getInt() == i);
+            assertThat(IntStream.range(0, 3))
+                    .allMatch(i -> sets.contains(0, buffer.putInt(0, i).array()));
+        }
+    }
+
+    /** Returns a set that makes each element when its iterator gets there. */
+    private static <E> Set<E> generated(int size, IntFunction<E> element) {
+        return new AbstractSet<>() {
+            @Override
+            public Iterator<E> iterator() {
+                return IntStream.range(0, size).mapToObj(element).iterator();
+            }
+
+            @Override
+            public int size() {
+                return size;
+            }
+        };
     }
 
     private static void slowCallbacks(Path directory) {

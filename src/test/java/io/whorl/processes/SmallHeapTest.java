@@ -32,13 +32,18 @@ class SmallHeapTest {
     }
 
     @Test
-    void a_map_of_half_the_heap_is_written_or_rejected() throws Exception {
-        run("putAll");
+    void bulk_calls_that_fit_in_the_heap_succeed() throws Exception {
+        run("bulk");
     }
 
     @Test
-    void calls_with_more_keys_than_the_heap_holds_are_rejected() throws Exception {
-        run("keys");
+    void bulk_calls_encode_each_argument_before_they_take_the_next() throws Exception {
+        run("buffer");
+    }
+
+    @Test
+    void data_in_memory_and_its_view_may_each_take_a_third_of_the_heap() throws Exception {
+        run("view");
     }
 
     @Test

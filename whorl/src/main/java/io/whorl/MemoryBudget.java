@@ -29,7 +29,7 @@ import io.whorl.internal.NodeMemory;
  * the filters of stored indexes, and 1/64 for the keys of large values. It also needs a few KiB per replica, that is per
  * bucket and partition on the node. The JVM, RocksDB's code and the allocator take about 200 MiB outside the heap.
  *
- * <p>Requests, their results, views and near caches share what the node's caches and its data in memory leave of three
+ * <p>Requests, their results, views and near caches share what the node's data in memory leaves of three
  * quarters of the heap. Within that, each lane accepts as many bytes of requests as the node has for messages.
  */
 public final class MemoryBudget {

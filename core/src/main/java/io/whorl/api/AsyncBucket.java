@@ -68,10 +68,7 @@ public interface AsyncBucket<K, V> {
         return DefaultBulkMethods.getAll(this, keys);
     }
 
-    /**
-     * Asynchronous form of {@link Bucket#putAll}. It copies the values, and may fail with an {@link OverloadedException} if
-     * they take more than a quarter of the heap.
-     */
+    /** Asynchronous form of {@link Bucket#putAll}. It encodes all entries before it returns. */
     default CompletableFuture<Void> putAll(Map<? extends K, ? extends V> entries) {
         return DefaultBulkMethods.putAll(this, entries);
     }

@@ -107,7 +107,7 @@ public interface Changes<K, V> {
 
     /**
      * Like {@link #view(long)}, with half of the JVM's maximum heap as the bound. The bound is lower if the other open
-     * views of this node or client, and the node's caches and data in memory, leave less of 11/16 of the heap.
+     * views of this node or client, and the node's data in memory, leave less of three quarters of the heap.
      */
     View<K, V> view();
 

@@ -24,7 +24,8 @@ class LockUnderFloodTest {
         LockCluster.run(jobs -> {
             List<Lock> locks = acquireOnNodeAndClient(jobs);
             for (int node = 0; node < 3; node++) {
-                jobs.cluster().node(node).memory().charge(1L << 30);
+                jobs.cluster().node(node).memory().calls.charge(1L << 30);
+                jobs.cluster().node(node).memory().requests.charge(1L << 30);
             }
             CompletableFuture<?> other = jobs.registers(0).async().get("other");
 

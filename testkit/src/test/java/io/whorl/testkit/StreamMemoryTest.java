@@ -38,7 +38,8 @@ class StreamMemoryTest {
                     .start();
             Bucket<Integer, byte[]> files = cluster.node(0).bucket("files", Codec.int32(), Codec.bytes());
             MemoryAccount memory = cluster.node(0).memory();
-            memory.addViewBytes(memory.bytesLeftForViews() - SHARE_BYTES);
+            long others = cluster.platform(0).maxHeapBytes() / 8 - SHARE_BYTES;
+            memory.changes.charge(others);
             CompletableFuture<Void> repaired = new CompletableFuture<>();
             List<Set<Integer>> handled = new ArrayList<>();
             List<Subscription> streams = new ArrayList<>();
@@ -66,12 +67,12 @@ class StreamMemoryTest {
             world.sleep(Duration.ofSeconds(1));
 
             assertThat(handled.get(0)).hasSize(KEYS);
-            assertThat(memory.streamBytes()).isBetween((long) VALUE_BYTES, SHARE_BYTES + 4 * 200_000L);
+            assertThat(memory.changes.bytes() - others).isBetween((long) VALUE_BYTES, SHARE_BYTES + 4 * 200_000L);
             repaired.complete(null);
             streams.forEach(stream -> stream.awaitCurrent(LIMIT));
             world.sleep(Duration.ofSeconds(1));
             assertThat(handled).allMatch(keys -> keys.size() == KEYS);
-            assertThat(memory.streamBytes()).isZero();
+            assertThat(memory.changes.bytes() - others).isZero();
             streams.forEach(Subscription::close);
         });
     }

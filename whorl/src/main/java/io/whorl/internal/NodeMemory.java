@@ -141,11 +141,9 @@ public final class NodeMemory {
     }
 
     /** Returns a new account for a node with this storage engine. */
-    public MemoryAccount account(long maxHeapBytes, StorageEngine storage) {
-        // Key indexes, term filters and register caches together take as much as the record cache.
-        long caches = 2 * cacheBytes() / nodes;
+    public static MemoryAccount account(long maxHeapBytes, StorageEngine storage) {
         SpaceReserve data = storage.reserve().orElse(null);
-        return new MemoryAccount(maxHeapBytes, () -> caches + (data == null ? 0 : data.usedBytes()));
+        return new MemoryAccount(maxHeapBytes, () -> data == null ? 0 : data.usedBytes());
     }
 
     /** Returns the bytes for the term filters of each of {@code lanes} lanes, which also come on top of the budget. */

@@ -102,7 +102,7 @@ public final class AdmissionController {
         if ((count <= maxRequests && !throttled && (count == 1 || totalBytes <= limits.bytes())) || unlimited) {
             limit.recordAdmission(count);
             if (size > MemoryAccount.SMALL_BYTES) {
-                memory.charge(size);
+                memory.requests.charge(size);
             }
             return true;
         }
@@ -153,7 +153,7 @@ public final class AdmissionController {
     /** Releases the capacity of a request that has completed. */
     public void release(long size) {
         if (size > MemoryAccount.SMALL_BYTES) {
-            memory.release(size);
+            memory.requests.release(size);
         }
         unreserve(size);
         queue.onCapacityAvailable();

@@ -114,7 +114,7 @@ public final class AdmissionQueue {
         long totalBytes = asyncBytes.addAndGet(bytes);
         int maxQueued = shedding ? Math.min(limits.maxQueued(), admission.limit() / 2) : limits.maxQueued();
         if (count <= maxQueued && (count == 1 || totalBytes <= limits.bytes())) {
-            memory.charge(MemoryAccount.REQUEST_BYTES + bytes);
+            memory.requests.charge(MemoryAccount.REQUEST_BYTES + bytes);
             return true;
         }
         asyncRequests.decrementAndGet();
@@ -182,7 +182,7 @@ public final class AdmissionQueue {
         if (!entry.caller().isAwaited()) {
             asyncRequests.decrementAndGet();
             asyncBytes.addAndGet(-entry.size());
-            memory.release(MemoryAccount.REQUEST_BYTES + entry.size());
+            memory.requests.release(MemoryAccount.REQUEST_BYTES + entry.size());
         }
     }
 

@@ -32,7 +32,7 @@ public final class ReadWindow {
 
     /** Returns true if a read whose turn has come may start. */
     public boolean hasMemory() {
-        return heldBytes < MIN_BYTES || memory.admitsRead();
+        return heldBytes < MIN_BYTES || memory.reads.admits(0);
     }
 
     /** Runs a task when there is memory, after the tasks that are already waiting. */
@@ -43,12 +43,12 @@ public final class ReadWindow {
 
     void hold(long bytes) {
         heldBytes += bytes;
-        memory.charge(bytes);
+        memory.reads.charge(bytes);
     }
 
     void release(long bytes) {
         heldBytes -= bytes;
-        memory.release(bytes);
+        memory.reads.release(bytes);
         scheduleResume();
     }
 

@@ -7,6 +7,7 @@ import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.Failure.OverloadFailure;
 import io.whorl.core.message.Failure.SizeFailure;
 import io.whorl.core.meter.MemoryAccount;
+import io.whorl.core.meter.MemoryAccount.HeapShare;
 import io.whorl.core.quorum.QuorumVerdict;
 import io.whorl.core.quorum.ReadTally;
 import io.whorl.core.quorum.SlotTally;
@@ -267,8 +268,8 @@ public final class RequestFailures {
     }
 
     /** There is no memory for a request, or for the result of a read. */
-    public static Failure noMemory(MemoryAccount memory) {
-        return overloaded(MemoryAccount.RETRY_NANOS, memory.describeShortage());
+    public static Failure noMemory(HeapShare share) {
+        return overloaded(MemoryAccount.RETRY_NANOS, share.describeShortage());
     }
 
     /** A write has not begun by its deadline. */

@@ -16,7 +16,6 @@ import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.request.KeyRequest.CandidateRequest;
 import io.whorl.core.request.KeyRequest.RequestType;
-import io.whorl.core.request.LockRenewals;
 import io.whorl.core.request.PendingRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
@@ -168,10 +167,10 @@ final class RequestRouter {
         int partition = request.partition(bucket, state.ring());
         Shard shard = shards.owning(partition);
         if (!callback.isAwaited()
-                && !LockRenewals.includes(request)
-                && !memory.admitsRequest(request.bytes(), bucket.options().linearizable())) {
+                && request.bytes() > MemoryAccount.SMALL_BYTES
+                && !memory.requests.admits(request.bytes())) {
             shard.inbox.admission.queue().recordRejection();
-            counted.onFailure(RequestFailures.noMemory(memory));
+            counted.onFailure(RequestFailures.noMemory(memory.requests));
             return;
         }
         if (request.tryServeDirectly(shard.directReads, state, bucket, partition, options, counted)) {

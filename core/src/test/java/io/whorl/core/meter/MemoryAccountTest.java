@@ -13,49 +13,39 @@ class MemoryAccountTest {
     private final MemoryAccount account = new MemoryAccount(160 * MIB, () -> storeBytes);
 
     @Test
-    void waiting_calls_leave_room_for_the_requests_of_the_running_one() {
-        while (account.admitsCall(MemoryAccount.REQUEST_BYTES)) {
-            account.charge(MemoryAccount.REQUEST_BYTES);
-        }
+    void a_full_backlog_leaves_the_others_their_shares() {
+        account.results.charge(40 * MIB);
+        account.requests.charge(39 * MIB);
 
-        assertThat(account.admitsResult(MIB)).isTrue();
-        assertThat(account.admitsRequest(MIB)).isTrue();
+        assertThat(account.results.admits(1)).isFalse();
+        assertThat(account.requests.admits(MIB)).isTrue();
     }
 
     @Test
-    void each_use_gets_what_the_others_leave_of_three_quarters_of_the_heap() {
-        storeBytes = 30 * MIB;
+    void backlogs_get_what_data_and_views_leave_and_displace_near_caches() {
+        storeBytes = 40 * MIB;
         account.addViewBytes(60 * MIB);
-        account.setCaches(() -> 5 * MIB, () -> {});
+        List<Long> trims = new ArrayList<>();
+        account.trimCachesBy(() -> trims.add(account.maxCacheBytes()));
+        account.results.charge(15 * MIB);
 
-        assertThat(account.maxRequestBytes()).isEqualTo(25 * MIB);
-        account.charge(22 * MIB);
-        assertThat(account.maxCacheBytes()).isEqualTo(8 * MIB);
+        assertThat(account.results.admits(5 * MIB)).isTrue();
+        assertThat(account.results.admits(6 * MIB)).isFalse();
+        assertThat(trims).containsOnly(5L * MIB);
+        assertThat(account.bytesLeftForViews()).isEqualTo(20 * MIB);
     }
 
     @Test
-    void limits_that_the_application_has_raised_leave_room_for_the_rest() {
-        storeBytes = 140 * MIB;
-        assertThat(account.bytesLeftForViews()).isEqualTo(30 * MIB);
-
+    void a_full_account_admits_one_entry_of_any_size_or_a_small_backlog() {
+        storeBytes = 150 * MIB;
+        assertThat(account.bytesLeftForViews()).isEqualTo(40 * MIB);
         account.addViewBytes(100 * MIB);
-        assertThat(account.maxRequestBytes()).isEqualTo(10 * MIB);
+        assertThat(account.requests.admits(50 * MIB)).isTrue();
+
+        account.requests.charge(MIB);
+
+        assertThat(account.requests.admits(9 * MIB)).isTrue();
+        assertThat(account.requests.admits(10 * MIB)).isFalse();
         assertThat(account.maxCacheBytes()).isZero();
-    }
-
-    @Test
-    void reads_stop_first_then_results_then_large_requests_and_small_ones_last() {
-        List<String> admitted = new ArrayList<>();
-        for (long mib : new long[] {19, 21, 30, 35, 40}) {
-            account.charge(mib * MIB);
-            admitted.add((account.admitsRead() ? "read " : "")
-                    + (account.admitsResult(MIB) ? "result " : "")
-                    + (account.admitsRequest(MIB) ? "large " : "")
-                    + (account.admitsRequest(100) ? "small" : ""));
-            account.release(mib * MIB);
-        }
-
-        assertThat(admitted)
-                .containsExactly("read result large small", "result large small", "large small", "small", "");
     }
 }

@@ -17,12 +17,16 @@ import io.whorl.internal.nearcache.CachedAccess;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -105,48 +109,60 @@ public final class BulkOps<K, V> {
                         view.submit(node, new ReadRequest(keys.apply(index)), view.reading(nanos), callback));
     }
 
-    /** @param isBlocking true if the caller waits for the operation, which may then use the values until its end */
-    public PreparedOp<Void> putAll(Map<? extends K, ? extends V> entries, boolean isBlocking) {
-        KeyList<K> list = new KeyList<>(view.encoding(), view.requests().platform());
-        BulkPuts<K, V> puts = new BulkPuts<>(view, list, isBlocking);
-        Objects.requireNonNull(entries, "entries").forEach(puts::add);
-        return writes(RequestKind.PUT, list, puts.keptBytes(), puts.totalBytes(), puts);
+    /**
+     * Encodes each entry before it takes the next, because a map may reuse one buffer for all. If several keys encode to the same
+     * bytes, the last entry wins, as it would with sequential puts.
+     *
+     * @param entries passes each entry to its argument, like {@link Map#forEach}
+     */
+    public PreparedOp<Void> putAll(Consumer<BiConsumer<K, V>> entries) {
+        KeyList<K> list = new KeyList<>(view.encoding());
+        List<Mutation> puts = new ArrayList<>();
+        entries.accept((key, value) -> {
+            int index = list.add(key);
+            if (index == puts.size()) {
+                puts.add(view.put(value));
+            } else {
+                puts.set(index, view.put(value));
+            }
+        });
+        long valueBytes = puts.stream().mapToLong(put -> put.value().length).sum();
+        BulkSender<WriteResult> writes = writes(RequestKind.PUT, list, valueBytes, puts::get);
+        return new PerKeyOp<>(writes, () -> {
+            puts.clear(); // timers may still refer to the sender when the caller's next call needs the memory
+            return checkWrites(list, writes);
+        });
     }
 
     public PreparedOp<Void> deleteAll(Collection<? extends K> keys) {
         KeyList<K> list = list(keys);
         Mutation delete = view.delete();
-        return writes(
-                RequestKind.DELETE,
-                list,
-                0,
-                0,
-                (node, index, nanos, callback) ->
-                        view.submit(node, view.writeRequest(list.bytes(index), delete), view.writing(nanos), callback));
+        BulkSender<WriteResult> writes = writes(RequestKind.DELETE, list, 0, index -> delete);
+        return new PerKeyOp<>(writes, () -> checkWrites(list, writes));
     }
 
     private KeyList<K> list(Collection<? extends K> keys) {
-        KeyList<K> list = new KeyList<>(view.encoding(), view.requests().platform());
+        KeyList<K> list = new KeyList<>(view.encoding());
         Objects.requireNonNull(keys, "keys").forEach(list::add);
         return list;
     }
 
-    private PreparedOp<Void> writes(
-            RequestKind kind,
-            KeyList<K> list,
-            long keptBytes,
-            long totalBytes,
-            BulkSender.KeySender<WriteResult> sender) {
+    private BulkSender<WriteResult> writes(
+            RequestKind kind, KeyList<K> list, long valueBytes, IntFunction<Mutation> mutations) {
         BulkSender<WriteResult> writes = new BulkSender<>(
                 view.requests(),
                 kind,
                 list.requestCount(),
                 timeout(
-                        list.requestCount() + totalBytes / BYTES_PER_KEY_TIME,
+                        list.requestCount() + valueBytes / BYTES_PER_KEY_TIME,
                         view.writing().timeout().isPresent(),
                         view.writeNanos()),
-                sender);
-        return new PerKeyOp<>(writes.holding(keptBytes).discardingResults(), () -> checkWrites(list, writes));
+                (node, index, nanos, callback) -> view.submit(
+                        node,
+                        view.writeRequest(list.bytes(index), mutations.apply(index)),
+                        view.writing(nanos),
+                        callback));
+        return writes.holding(valueBytes).discardingResults();
     }
 
     /** Returns the timeout for all requests together. */

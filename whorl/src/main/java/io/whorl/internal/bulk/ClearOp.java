@@ -15,6 +15,7 @@ import io.whorl.internal.scan.RawPage;
 import io.whorl.internal.scan.ScanHandle;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
@@ -55,11 +56,11 @@ public final class ClearOp implements PreparedOp<Void> {
 
     @Override
     public void start(OpCompletion<Void> completion) {
-        clearFrom(scan, completion);
+        clearFrom(scan.rawKeyPage().start(), completion);
     }
 
-    private void clearFrom(ScanHandle<?, ScannedKey, ?> rest, OpCompletion<Void> completion) {
-        rest.rawKeyPage().start().whenComplete((page, thrown) -> {
+    private void clearFrom(CompletableFuture<RawPage<ScannedKey>> nextPage, OpCompletion<Void> completion) {
+        nextPage.whenComplete((page, thrown) -> {
             if (thrown == null) {
                 deletePage(page, completion);
             } else {
@@ -73,7 +74,9 @@ public final class ClearOp implements PreparedOp<Void> {
         deletes.start(() -> after(page, deletes), new OpCompletion<Optional<ScanHandle<?, ScannedKey, ?>>>() {
             @Override
             public void complete(Optional<ScanHandle<?, ScannedKey, ?>> rest) {
-                rest.ifPresentOrElse(next -> clearFrom(next, completion), () -> completion.complete(null));
+                rest.ifPresentOrElse(
+                        next -> clearFrom(next.rawKeyPage().startAsContinuation(), completion),
+                        () -> completion.complete(null));
             }
 
             @Override

@@ -4,6 +4,7 @@ import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.meter.MemoryAccount;
+import io.whorl.core.meter.MemoryAccount.HeapShare;
 
 /**
  * Charges a client's asynchronous requests to its account until they complete. The limits of {@link CallAdmission}
@@ -14,10 +15,10 @@ final class AsyncHeapLimit {
     /** A request in flight holds its key and value twice: as they were given, and in the encoded call. */
     private static final int COPIES = 2;
 
-    private final MemoryAccount memory;
+    private final HeapShare memory;
 
     AsyncHeapLimit(MemoryAccount memory) {
-        this.memory = memory;
+        this.memory = memory.requests;
     }
 
     /**
@@ -26,11 +27,11 @@ final class AsyncHeapLimit {
      *
      * @param size the size of the request's key and value in bytes
      */
-    <R> Callback<R> tryReserve(long size, boolean isForRegister, Callback<R> caller) {
-        if (!memory.admitsRequest(COPIES * size, isForRegister)) {
+    <R> Callback<R> tryReserve(long size, Callback<R> caller) {
+        long bytes = MemoryAccount.REQUEST_BYTES + COPIES * size;
+        if (!memory.admits(bytes)) {
             return null;
         }
-        long bytes = MemoryAccount.REQUEST_BYTES + COPIES * size;
         memory.charge(bytes);
         return new Callback<>() {
             @Override

@@ -137,7 +137,7 @@ final class RemoteGateway implements Gateway {
         AdmissionController admission = connections.admissionOf(replicaNodes);
         Callback<R> caller = callback.isAwaited() || LockRenewals.includes(request)
                 ? callback
-                : heapLimit.tryReserve(request.bytes(), bucket.options().linearizable(), callback);
+                : heapLimit.tryReserve(request.bytes(), callback);
         if (caller == null) {
             if (admission != null) {
                 admission.queue().recordRejection();

@@ -21,7 +21,7 @@ public final class FeedCharge {
 
     /** Charges a result, or returns false if the feed has to discard it and ask again. */
     synchronized boolean tryAddResult(long bytes) {
-        if (resultBytes >= MIN_BYTES && !memory.admitsStreamBytes(bytes)) {
+        if (resultBytes >= MIN_BYTES && !memory.changes.admits(bytes)) {
             return false;
         }
         resultBytes += bytes;
@@ -38,13 +38,13 @@ public final class FeedCharge {
     public synchronized void add(long deltaBytes) {
         if (!closed) {
             chargedBytes += deltaBytes;
-            memory.addStreamBytes(deltaBytes);
+            memory.changes.charge(deltaBytes);
         }
     }
 
     /** Returns true if a listener that keeps this many bytes for one purpose must pause the feed. */
     public boolean isExceededBy(long keptBytes) {
-        return keptBytes > MAX_KEPT_BYTES || (keptBytes > MIN_BYTES && !memory.admitsStreamBytes(0));
+        return keptBytes > MAX_KEPT_BYTES || (keptBytes > MIN_BYTES && !memory.changes.admits(0));
     }
 
     /** Releases everything, and ignores later changes. */

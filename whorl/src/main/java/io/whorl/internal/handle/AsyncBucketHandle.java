@@ -97,7 +97,7 @@ final class AsyncBucketHandle<K, V> implements AsyncBucket<K, V> {
 
     @Override
     public CompletableFuture<Void> putAll(Map<? extends K, ? extends V> entries) {
-        return ops.putAll(entries, false).start();
+        return ops.putAll(entries).start();
     }
 
     @Override

@@ -117,7 +117,7 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
 
     @Override
     public void putAll(Map<? extends K, ? extends V> entries) {
-        ops.putAll(entries, true).await();
+        ops.putAll(entries).await();
     }
 
     @Override

@@ -174,9 +174,11 @@ final class BucketOps<K, V> {
         return Op.countedPerKey(view.requests(), RequestKind.GET, () -> new BulkOps<>(view).getAll(keys));
     }
 
-    Op<Void> putAll(Map<? extends K, ? extends V> entries, boolean isBlocking) {
+    Op<Void> putAll(Map<? extends K, ? extends V> entries) {
         return Op.countedPerKey(
-                view.requests(), RequestKind.PUT, () -> new BulkOps<>(view).putAll(entries, isBlocking));
+                view.requests(),
+                RequestKind.PUT,
+                () -> new BulkOps<>(view).putAll(Objects.requireNonNull(entries, "entries")::forEach));
     }
 
     Op<Void> deleteAll(Collection<? extends K> keys) {

@@ -5,13 +5,12 @@ import io.whorl.api.RequestKind;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.internal.bucket.BucketView;
+import io.whorl.internal.bulk.BulkOps;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.scan.BucketScanSource;
 import io.whorl.internal.scan.ScanHandle;
 import java.util.Collection;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.Objects;
 
 /**
@@ -33,9 +32,12 @@ final class SetOps<K, E> {
 
     Op<Void> addAll(K key, Collection<? extends E> elements) {
         Objects.requireNonNull(key, "key");
-        Map<CompositeKey<K, E>, byte[]> entries = new LinkedHashMap<>();
-        Objects.requireNonNull(elements, "elements").forEach(element -> entries.put(member(key, element), NOTHING));
-        return new BucketOps<>(view).putAll(entries, false);
+        Objects.requireNonNull(elements, "elements");
+        return Op.countedPerKey(
+                view.requests(),
+                RequestKind.PUT,
+                () -> new BulkOps<>(view)
+                        .putAll(put -> elements.forEach(element -> put.accept(member(key, element), NOTHING))));
     }
 
     Op<Void> remove(K key, E element) {

@@ -189,7 +189,7 @@ final class IndexPageFetcher {
                 checked.values().removeIf(Optional::isEmpty);
             }
             select();
-        } else {
+        } else if (!query.view().requests().callbacks().failIfResultsAreFull(callback, heldBytes)) {
             read(unreadKeys(Math.min(maxRoundKeys, fittingKeys(2 * MAX_PAGE_BYTES))));
         }
     }

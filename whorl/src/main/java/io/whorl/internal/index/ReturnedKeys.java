@@ -50,7 +50,8 @@ final class ReturnedKeys implements ScanMemory.EvictableState {
     ReturnedKeys(long startMillis, ScanMemory memory) {
         this.startMillis = startMillis;
         this.memory = memory;
-        this.maxTableBytes = Math.min(MAX_TABLE_BYTES, memory.maxBytes());
+        // A table that grows exists in both sizes for a moment.
+        this.maxTableBytes = Math.min(MAX_TABLE_BYTES, memory.maxBytes() / 2);
     }
 
     /** Adds the keys of a page that is not the last. */

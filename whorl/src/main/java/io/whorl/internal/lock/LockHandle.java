@@ -14,7 +14,6 @@ import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.register.RegistersHandle;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.RequestDispatcher;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -172,8 +171,8 @@ final class LockHandle implements Lock {
      * Returns a handle whose requests time out when the lease expires. By then the lock is lost, and the owner must be
      * notified.
      */
-    private synchronized Registers<String, LockOwnership> withLeaseTimeout() {
-        return registers.with(Duration.ofNanos(Math.max(1, tenure.remainingNanos(platform.nanoTime()))));
+    private synchronized RegisterOps<String, LockOwnership> withLeaseTimeout() {
+        return ops.withTimeout(Math.max(1, tenure.remainingNanos(platform.nanoTime())));
     }
 
     private synchronized long version() {
@@ -196,7 +195,7 @@ final class LockHandle implements Lock {
         long sent = platform.nanoTime();
         CompletableFuture<Change<LockOwnership>> renewal;
         try {
-            renewal = withLeaseTimeout().async().replace(key, version(), owner);
+            renewal = withLeaseTimeout().replace(key, version(), owner).startAsContinuation();
         } catch (WhorlException e) {
             renewLater();
             return;
@@ -249,7 +248,7 @@ final class LockHandle implements Lock {
 
     /** Reads the register to find out the outcome of a failed renewal. */
     private void reread() {
-        withLeaseTimeout().async().get(key).whenComplete((current, failure) -> {
+        withLeaseTimeout().get(key).startAsContinuation().whenComplete((current, failure) -> {
             if (failure == null) {
                 onRegisterRead(current, 0, false);
             } else if (isTemporaryElseLose(failure)) {

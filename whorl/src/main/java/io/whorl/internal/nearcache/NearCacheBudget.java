@@ -29,11 +29,6 @@ final class NearCacheBudget {
         this.limit = limit;
     }
 
-    /** Returns an upper bound of the size of the caches. */
-    long chargedBytes() {
-        return charged.get();
-    }
-
     synchronized void register(WeakReference<NearCache> cache) {
         caches.removeIf(collected -> collected.refersTo(null));
         caches.add(cache);

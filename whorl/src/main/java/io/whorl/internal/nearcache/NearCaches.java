@@ -15,7 +15,7 @@ public final class NearCaches {
     /** Creates near caches that together use what the account leaves them. */
     public NearCaches(MemoryAccount memory) {
         this.budget = new NearCacheBudget(memory::maxCacheBytes);
-        memory.setCaches(budget::chargedBytes, () -> budget.charge(0));
+        memory.trimCachesBy(() -> budget.charge(0));
     }
 
     /** Returns the cache of a bucket for this capacity, and starts to follow the bucket if no cache does. */

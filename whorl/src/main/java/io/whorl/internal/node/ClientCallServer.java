@@ -15,7 +15,7 @@ import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.Failure.OverloadFailure;
-import io.whorl.core.meter.MemoryAccount;
+import io.whorl.core.meter.MemoryAccount.HeapShare;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
@@ -67,6 +67,7 @@ final class ClientCallServer {
     private final ThreadFactory threads;
     private final AccessGate gate;
     private final AuditLog audit = new AuditLog();
+    private final ClientAllowances allowances = new ClientAllowances();
 
     private final AtomicInteger nodeCalls = new AtomicInteger();
 
@@ -183,6 +184,7 @@ final class ClientCallServer {
                 return;
             }
             try {
+                incoming.enterAllowance();
                 requests.sendDirect(
                         (gateway, callback) -> submitCall(translated, bucket, nanos, callback),
                         ClientRequestRecorder.wrap(requests.recorder(), translated, incoming));
@@ -249,8 +251,8 @@ final class ClientCallServer {
         SendResult sent = client.respond(
                 new Envelope(0, epoch, 0, clock.reading(), new ClientMessage.CallResponse(request, body)));
         if (sent == SendResult.FULL && deadline - platform.nanoTime() > 0) {
-            MemoryAccount memory = requests.memory();
-            byte[] kept = isRead && !memory.admitsResult(body.length)
+            HeapShare memory = requests.memory().responses;
+            byte[] kept = isRead && !memory.admits(body.length)
                     ? LazyCallFormat.FORMAT.encodeFailure(RequestFailures.noMemory(memory))
                     : body;
             memory.charge(kept.length);
@@ -269,7 +271,10 @@ final class ClientCallServer {
         private final long beginBy;
         private final ClientCall<R> call;
         private final long deadline;
+        private final int bytes;
         private Optional<String> authorizedBucket = Optional.empty();
+        private boolean isCounted;
+        private boolean mayWait;
 
         IncomingCall(ClientSession client, ClientMessage.Call message, ClientCall<R> call, long deadline) {
             this.client = client;
@@ -278,6 +283,17 @@ final class ClientCallServer {
             this.beginBy = message.beginBy();
             this.call = call;
             this.deadline = deadline;
+            this.bytes = message.body().length;
+        }
+
+        void enterAllowance() {
+            mayWait = allowances.add(client, bytes);
+            isCounted = true;
+        }
+
+        @Override
+        public boolean isAwaited() {
+            return mayWait;
         }
 
         boolean authorize(Optional<String> bucket) {
@@ -325,6 +341,10 @@ final class ClientCallServer {
         }
 
         private void respond(byte[] body) {
+            if (isCounted) {
+                isCounted = false;
+                allowances.remove(client, bytes);
+            }
             ClientCallServer.this.respond(client, request, body, call.isReadOnly(), deadline);
         }
     }

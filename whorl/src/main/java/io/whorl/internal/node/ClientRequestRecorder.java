@@ -57,6 +57,11 @@ record ClientRequestRecorder<R>(RequestRecorder recorder, RequestKind kind, long
     }
 
     @Override
+    public boolean isAwaited() {
+        return callback.isAwaited();
+    }
+
+    @Override
     public long beginBy() {
         return callback.beginBy();
     }

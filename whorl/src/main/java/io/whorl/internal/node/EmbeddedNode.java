@@ -38,6 +38,7 @@ import io.whorl.core.spi.Transport;
 import io.whorl.core.state.ClusterChange.ChangeBucket;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.HostOptions;
+import io.whorl.internal.NodeMemory;
 import io.whorl.internal.admin.ChangePlanner;
 import io.whorl.internal.admin.ClusterAdmin;
 import io.whorl.internal.admin.ClusterChanges;
@@ -107,7 +108,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate
         this.platform = environment.platform();
         this.address = config.find(NodeOptions.ADVERTISE)
                 .orElseGet(() -> resources.transport().map(Transport::address).orElse(new Address("localhost", 0)));
-        MemoryAccount memory = config.get(HostOptions.MEMORY).account(platform.maxHeapBytes(), resources.storage());
+        MemoryAccount memory = NodeMemory.account(platform.maxHeapBytes(), resources.storage());
         CallbackExecutor callbacks = new CallbackExecutor(
                 platform,
                 memory,

@@ -62,11 +62,6 @@ public interface Platform {
     /** Returns the size of the objects on the heap, including garbage. Zero in the simulator. */
     long usedHeapBytes();
 
-    /** Like {@link #usedHeapBytes}, but asks for a garbage collection first. That pauses the process, so it is a last resort. */
-    default long liveHeapBytes() {
-        return usedHeapBytes();
-    }
-
     /** Creates a weak reference. In the simulator it is never cleared, so no run depends on the garbage collector. */
     <T> WeakReference<T> newWeakReference(T referent);
 

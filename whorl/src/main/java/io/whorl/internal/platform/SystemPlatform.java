@@ -24,13 +24,6 @@ import java.util.random.RandomGenerator;
 final class SystemPlatform implements Platform {
     static final Platform INSTANCE = new SystemPlatform();
 
-    /** The collections of {@link #liveHeapBytes} take at most this fraction of the time, however often a caller retries. */
-    private static final int COLLECTION_TIME_DIVISOR = 20;
-
-    private static final long COLLECTION_CREDIT_NANOS = 60_000_000_000L;
-
-    private volatile long collectionsPaidAt = System.nanoTime() - COLLECTION_CREDIT_NANOS;
-
     private SystemPlatform() {}
 
     /** Initialized on first use, because seeding the secure generator delays a start. */
@@ -92,18 +85,6 @@ final class SystemPlatform implements Platform {
     public long usedHeapBytes() {
         Runtime runtime = Runtime.getRuntime();
         return runtime.totalMemory() - runtime.freeMemory();
-    }
-
-    @Override
-    public long liveHeapBytes() {
-        long startedAt = System.nanoTime();
-        // Time without a collection is credited, up to a limit, so that one large call can have several.
-        long paidAt = startedAt + Math.max(collectionsPaidAt - startedAt, -COLLECTION_CREDIT_NANOS);
-        if (paidAt - startedAt <= 0) {
-            System.gc();
-            collectionsPaidAt = paidAt + COLLECTION_TIME_DIVISOR * (System.nanoTime() - startedAt);
-        }
-        return usedHeapBytes();
     }
 
     @Override

@@ -26,7 +26,7 @@ final class RegisterMultiGet<K, V> implements PreparedOp<Map<K, Held<V>>> {
 
     RegisterMultiGet(RegisterOps<K, V> ops, Collection<? extends K> keys) {
         this.ops = ops;
-        this.keys = new KeyList<>(ops.encoding(), ops.requests().platform());
+        this.keys = new KeyList<>(ops.encoding());
         Objects.requireNonNull(keys, "keys").forEach(this.keys::add);
         this.reads = new BulkSender<>(
                 ops.requests(),

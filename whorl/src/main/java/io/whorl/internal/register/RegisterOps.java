@@ -80,7 +80,7 @@ public record RegisterOps<K, V>(
                 requests, bucket, encoding, highestVersions, timeoutNanos, operation, timeToLiveMillis, keepsExpiry);
     }
 
-    RegisterOps<K, V> withTimeout(long nanos) {
+    public RegisterOps<K, V> withTimeout(long nanos) {
         return new RegisterOps<>(
                 requests, bucket, encoding, highestVersions, nanos, repeatedOperation, timeToLiveMillis, keepsExpiry);
     }
@@ -152,7 +152,7 @@ public record RegisterOps<K, V>(
         return changeOp(RequestKind.PUT, RegisterOperationType.PUT_IF_ABSENT, key, 0, value);
     }
 
-    Op<Change<V>> replace(K key, long version, V value) {
+    public Op<Change<V>> replace(K key, long version, V value) {
         return changeOp(RequestKind.PUT, RegisterOperationType.REPLACE, key, version, value);
     }
 

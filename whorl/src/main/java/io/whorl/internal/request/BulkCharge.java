@@ -1,31 +1,28 @@
 package io.whorl.internal.request;
 
 import io.whorl.core.meter.MemoryAccount;
+import io.whorl.core.meter.MemoryAccount.HeapShare;
 
 /**
  * What an asynchronous bulk call has charged to the account, for its arguments and for the results that it has collected.
- * The application has asked for the whole call, however large, so one call is charged with at most a quarter of the
- * requests' share, and does not reject its own requests. Thread-safe.
+ * The application has asked for the whole call, however large, so only what other calls hold can make it fail. Thread-safe.
  */
 final class BulkCharge {
-    private final MemoryAccount memory;
-    private final long maxBytes;
+    private final HeapShare memory;
     private long bytes;
     private boolean released;
 
     BulkCharge(MemoryAccount memory) {
-        this.memory = memory;
-        this.maxBytes = memory.maxRequestBytes() / 4;
+        this.memory = memory.bulkCalls;
     }
 
     /** Charges further memory, or returns false if the call has to do without it. */
     synchronized boolean tryAdd(long addedBytes) {
-        long added = released ? 0 : Math.min(addedBytes, maxBytes - bytes);
-        if (!memory.admitsResult(added) || !memory.admitsRequest(added)) {
+        if (released || !memory.admits(-bytes)) {
             return false;
         }
-        bytes += added;
-        memory.charge(added);
+        bytes += addedBytes;
+        memory.charge(addedBytes);
         return true;
     }
 

@@ -11,7 +11,6 @@ import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.OverloadFailure;
-import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.request.Gateway;
 import io.whorl.internal.platform.Platform;
 import java.time.Duration;
@@ -91,6 +90,7 @@ public final class BulkSender<T> {
     /** When the timeouts of all sent keys have passed. That is after the deadline if the sender was paused in a send. */
     private long lastTimeout;
 
+    private int maxInFlight = MAX_IN_FLIGHT;
     private int limit = MAX_IN_FLIGHT;
 
     private volatile long backoffEnd;
@@ -104,13 +104,6 @@ public final class BulkSender<T> {
     /** Sends one of the requests. */
     public interface KeySender<T> {
         void send(Gateway node, int index, long nanos, Callback<T> callback);
-
-        /**
-         * Called before each {@link #send}, on the same thread.
-         *
-         * @throws WhorlException to fail the request instead
-         */
-        default void prepare(int index) {}
     }
 
     private record RejectedKey(int index, long retryNanos) {}
@@ -135,9 +128,14 @@ public final class BulkSender<T> {
         this.outcomes = new AtomicReferenceArray<>(count);
     }
 
-    /** Declares the size of the encoded values that the call keeps until it ends. Returns this sender. */
+    /**
+     * Declares the size of the encoded values that the call keeps until it ends. Fewer large values are kept in flight, because
+     * sending copies them again. Returns this sender.
+     */
     public BulkSender<T> holding(long bytes) {
         argumentBytes = bytes;
+        long meanBytes = 1 + bytes / Math.max(1, outcomes.length());
+        maxInFlight = (int) Math.min(MAX_IN_FLIGHT, 1 + requests.memory().minShareBytes() / meanBytes);
         return this;
     }
 
@@ -205,8 +203,8 @@ public final class BulkSender<T> {
     public <R> void start(Supplier<R> result, OpCompletion<R> completion) {
         boolean entered = enter();
         charge = new BulkCharge(requests.memory());
-        if (!charge.tryAdd(MemoryAccount.REQUEST_BYTES + (long) KEY_BYTES * outcomes.length() + argumentBytes)) {
-            failUnsent(FailureTranslator.exception(RequestFailures.noMemory(requests.memory())));
+        if (!charge.tryAdd((long) KEY_BYTES * outcomes.length() + argumentBytes)) {
+            failUnsent(FailureTranslator.exception(RequestFailures.noMemory(requests.memory().bulkCalls)));
             // On this thread, because the call would otherwise wait for the executor without being charged.
             advance(result, completion, entered);
             return;
@@ -317,7 +315,7 @@ public final class BulkSender<T> {
             recent = new AtomicInteger();
             stallsAt = now + STALL_NANOS;
         }
-        return Math.max(0, Math.min(MAX_IN_FLIGHT, window.inFlight() - recent.get()));
+        return Math.max(0, Math.min(maxInFlight, window.inFlight() - recent.get()));
     }
 
     private void handleRejections() {
@@ -330,7 +328,7 @@ public final class BulkSender<T> {
             limit = Math.max(1, limit / 2);
             backoffEnd = platform.nanoTime() + backoffNanos;
         } else {
-            limit = Math.min(MAX_IN_FLIGHT, limit + 1 + limit / 8);
+            limit = Math.min(maxInFlight, limit + 1 + limit / 8);
         }
     }
 
@@ -344,12 +342,6 @@ public final class BulkSender<T> {
 
     private void sendNext(long nanos) {
         KeyCallback keyCallback = new KeyCallback(takeNextIndex());
-        try {
-            sender.prepare(keyCallback.index);
-        } catch (WhorlException e) {
-            outcomes.set(keyCallback.index, e);
-            return;
-        }
         recent.incrementAndGet();
         window.begin();
         requests.sendDirect((node, callback) -> sender.send(node, keyCallback.index, nanos, callback), keyCallback);
@@ -404,7 +396,7 @@ public final class BulkSender<T> {
             long bytes = charge == null || !keepsResults ? 0 : ResultSize.of(result);
             if (bytes > 0 && !charge.tryAdd(bytes)) {
                 // No retry: calls that hold parts of their results would wait for each other.
-                outcomes.compareAndSet(index, null, RequestFailures.noMemory(requests.memory()));
+                outcomes.compareAndSet(index, null, RequestFailures.noMemory(requests.memory().bulkCalls));
             } else if (outcomes.compareAndSet(index, null, keepsResults ? result : SUCCEEDED)) {
                 requests.recorder().succeeded(kind, startedAt);
             }
@@ -423,6 +415,11 @@ public final class BulkSender<T> {
                 outcomes.compareAndSet(index, null, failure);
             }
             end();
+        }
+
+        @Override
+        public boolean isAwaited() {
+            return charge == null;
         }
 
         private void end() {

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the application's callbacks, either on the application's executor or on a small pool of the node's own. The pool
- * grows while its threads are blocked. A request's outcome is charged to the {@link MemoryAccount} until its callback returns.
+ * grows while its threads are blocked. A read's result is charged to the {@link MemoryAccount} until its callback returns.
  */
 public final class CallbackExecutor {
     private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
@@ -154,6 +154,21 @@ public final class CallbackExecutor {
         return new QueuedOutcome<>(callback);
     }
 
+    /**
+     * Fails an asynchronous read of several requests early if its result would be discarded anyway. Many such reads would otherwise
+     * fill the heap before the first one completes.
+     *
+     * @param heldBytes the size of the values that the read has collected
+     * @return true if the read has failed
+     */
+    public boolean failIfResultsAreFull(Callback<?> read, long heldBytes) {
+        boolean fails = heldBytes > 0 && !read.isAwaited() && !memory.results.admits(0);
+        if (fails) {
+            read.onFailure(RequestFailures.noMemory(memory.results));
+        }
+        return fails;
+    }
+
     private final class QueuedOutcome<T> implements Callback<T>, Runnable {
         private final Callback<T> callback;
         private T result;
@@ -169,18 +184,18 @@ public final class CallbackExecutor {
         @Override
         public void onValuesHeld(long bytes) {
             heldBytes += bytes;
-            memory.charge(bytes);
+            memory.results.charge(bytes);
         }
 
         @Override
         public void onSuccess(T value) {
             long bytes = releaseValues() + ResultSize.of(value);
-            if (memory.admitsResult(bytes)) {
+            if (bytes == 0 || memory.results.admits(bytes)) {
                 result = value;
-                heldBytes = bytes;
-                enqueue();
+                onValuesHeld(bytes);
+                CallbackExecutor.this.run(this);
             } else {
-                onFailure(RequestFailures.noMemory(memory));
+                onFailure(RequestFailures.noMemory(memory.results));
             }
         }
 
@@ -188,21 +203,16 @@ public final class CallbackExecutor {
         public void onFailure(Failure cause) {
             releaseValues();
             failure = cause;
-            enqueue();
+            CallbackExecutor.this.run(this);
         }
 
         private long releaseValues() {
             long bytes = heldBytes;
             if (bytes > 0) {
                 heldBytes = 0;
-                memory.release(bytes);
+                memory.results.release(bytes);
             }
             return bytes;
-        }
-
-        private void enqueue() {
-            memory.charge(MemoryAccount.REQUEST_BYTES + heldBytes);
-            CallbackExecutor.this.run(this);
         }
 
         @Override
@@ -215,7 +225,7 @@ public final class CallbackExecutor {
                 }
             } finally {
                 result = null; // queues and timers may refer to this object for a while
-                memory.release(MemoryAccount.REQUEST_BYTES + heldBytes);
+                releaseValues();
             }
         }
     }

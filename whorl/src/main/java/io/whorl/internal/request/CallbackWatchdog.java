@@ -58,7 +58,7 @@ final class CallbackWatchdog {
     private final class WatchedCallback implements Runnable {
         private final AtomicBoolean started = new AtomicBoolean();
         private final long queuedAt = platform.nanoTime();
-        private final Runnable work;
+        private Runnable work;
 
         WatchedCallback(Runnable work) {
             this.work = work;
@@ -70,6 +70,7 @@ final class CallbackWatchdog {
                 return;
             }
             ApplicationGuard.run(work, e -> LOG.warn("a callback of the application threw an exception", e));
+            work = null; // a queue may refer to this object for a while, and the work may hold a large result
             finished.incrementAndGet();
         }
 

@@ -3,6 +3,8 @@ package io.whorl.internal.request;
 import io.whorl.api.PartialFailureException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.WhorlException;
+import io.whorl.core.coordinate.RequestFailures;
+import io.whorl.core.meter.MemoryAccount;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -26,13 +28,17 @@ public final class Op<R> {
         NONE
     }
 
-    private final RequestRecorder recorder;
+    /** Null if the call is not counted. */
+    private final RequestDispatcher requests;
+
     private final RequestKind kind;
     private final Accounting accounting;
-    private final Supplier<PreparedOp<R>> prepare;
 
-    private Op(RequestRecorder recorder, RequestKind kind, Accounting accounting, Supplier<PreparedOp<R>> prepare) {
-        this.recorder = recorder;
+    /** Null once started, so that an unfinished call keeps only the encoded copies of the caller's arguments. */
+    private Supplier<PreparedOp<R>> prepare;
+
+    private Op(RequestDispatcher requests, RequestKind kind, Accounting accounting, Supplier<PreparedOp<R>> prepare) {
+        this.requests = requests;
         this.kind = kind;
         this.accounting = accounting;
         this.prepare = prepare;
@@ -44,13 +50,13 @@ public final class Op<R> {
      * @param prepare checks and encodes the arguments, on the calling thread
      */
     public static <R> Op<R> counted(RequestDispatcher requests, RequestKind kind, Supplier<PreparedOp<R>> prepare) {
-        return new Op<>(requests.recorder(), kind, Accounting.PER_CALL, prepare);
+        return new Op<>(requests, kind, Accounting.PER_CALL, prepare);
     }
 
     /** Returns an operation on many keys, whose requests are counted one by one in {@link BulkSender}. */
     public static <R> Op<R> countedPerKey(
             RequestDispatcher requests, RequestKind kind, Supplier<PreparedOp<R>> prepare) {
-        return new Op<>(requests.recorder(), kind, Accounting.PER_KEY, prepare);
+        return new Op<>(requests, kind, Accounting.PER_KEY, prepare);
     }
 
     /** Returns an operation that does not appear in the request metrics. */
@@ -77,15 +83,33 @@ public final class Op<R> {
 
     /**
      * Starts the operation. A {@link WhorlException} always fails the future, even if nothing was sent. A programming
-     * error that is detected at once, such as a null key, is thrown.
+     * error that is detected at once, such as a null key, is thrown. A counted operation is rejected while too many
+     * others are unfinished.
      */
     public CompletableFuture<R> start() {
+        return start(requests == null || requests.memory().calls.admits(MemoryAccount.REQUEST_BYTES));
+    }
+
+    /** Like {@link #start}, however many calls are unfinished. For the next step of work that has begun, such as a lock's renewal. */
+    public CompletableFuture<R> startAsContinuation() {
+        return start(true);
+    }
+
+    private CompletableFuture<R> start(boolean isAdmitted) {
         FutureCompletion completion = new FutureCompletion();
         try {
-            prepare.get().start(completion);
+            PreparedOp<R> prepared = prepare.get();
+            prepare = null;
+            if (isAdmitted) {
+                completion.charge();
+                prepared.start(completion);
+            } else {
+                completion.fail(FailureTranslator.forFuture(RequestFailures.noMemory(requests.memory().calls)));
+            }
         } catch (WhorlException e) {
             completion.fail(e);
         } catch (Throwable e) {
+            completion.release();
             recordFailure(e);
             throw e;
         }
@@ -94,12 +118,12 @@ public final class Op<R> {
 
     /** Reads the clock only for a call whose latency is recorded. */
     private long startTime() {
-        return accounting == Accounting.PER_CALL ? recorder.nanoTime() : 0;
+        return accounting == Accounting.PER_CALL ? requests.recorder().nanoTime() : 0;
     }
 
     private void recordSuccess(long startedAt) {
         if (accounting == Accounting.PER_CALL) {
-            recorder.succeeded(kind, startedAt);
+            requests.recorder().succeeded(kind, startedAt);
         }
     }
 
@@ -110,7 +134,7 @@ public final class Op<R> {
             case NONE -> false;
         };
         if (counts) {
-            recorder.failed(kind, thrown);
+            requests.recorder().failed(kind, thrown);
         }
     }
 
@@ -121,18 +145,36 @@ public final class Op<R> {
     private final class FutureCompletion implements OpCompletion<R> {
         private final CompletableFuture<R> future = new CompletableFuture<>();
         private final long startedAt = startTime();
+        private boolean isCharged;
+
+        void charge() {
+            if (requests != null) {
+                requests.memory().calls.charge(MemoryAccount.REQUEST_BYTES);
+                isCharged = true;
+            }
+        }
+
+        /** Precedes completing the future, which makes room for a call that the application has chained to it. */
+        void release() {
+            if (isCharged) {
+                isCharged = false;
+                requests.memory().calls.release(MemoryAccount.REQUEST_BYTES);
+            }
+        }
 
         @Override
         public void complete(R result) {
+            release();
             recordSuccess(startedAt);
             future.complete(result);
         }
 
         @Override
         public void fail(Throwable thrown) {
+            release();
             recordFailure(thrown);
-            if (recorder != null && thrown instanceof AssertionError error) {
-                recorder.onAssertionFailed(error);
+            if (requests != null && thrown instanceof AssertionError error) {
+                requests.recorder().onAssertionFailed(error);
             }
             future.completeExceptionally(thrown);
         }

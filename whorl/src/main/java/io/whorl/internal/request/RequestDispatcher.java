@@ -5,7 +5,6 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
@@ -43,7 +42,7 @@ public final class RequestDispatcher {
     private final Supplier<WhorlException> closedException;
     private final Set<Runnable> abandonments;
     private final Set<Runnable> stopListeners;
-    private final Set<UnawaitedCallback<?>> pending;
+    private final Set<PendingCallback<?>> pending;
     private final Set<Thread> threadsInTransaction;
     private final TransactionAdmission transactions;
     private final UpdateQueues updates;
@@ -81,7 +80,7 @@ public final class RequestDispatcher {
         this.transactions = new TransactionAdmission(platform);
         this.updates = new UpdateQueues(this);
         this.bulkThrottle = new BulkThrottle(platform);
-        this.scanMemory = new ScanMemory(platform, callbacks.memory(), platform.maxHeapBytes());
+        this.scanMemory = new ScanMemory(platform, platform.maxHeapBytes());
     }
 
     public Platform platform() {
@@ -130,19 +129,7 @@ public final class RequestDispatcher {
         return callbacks.memory();
     }
 
-    /**
-     * Charges an asynchronous call that consists of several requests. The call must release the bytes when it ends.
-     *
-     * @throws io.whorl.api.OverloadedException if there is no memory for the call
-     */
-    public void chargeCall(long bytes) {
-        if (!memory().admitsCall(bytes)) {
-            throw FailureTranslator.exception(RequestFailures.noMemory(memory()));
-        }
-        memory().charge(bytes);
-    }
-
-    /** Returns the part of the account for what scans remember between their pages. */
+    /** Returns the bound on what scans remember between their pages. */
     public ScanMemory scanMemory() {
         return scanMemory;
     }
@@ -260,11 +247,11 @@ public final class RequestDispatcher {
     }
 
     private <T> void dispatch(RequestSender<T> sender, Callback<T> callback) {
-        UnawaitedCallback<T> unawaited = new UnawaitedCallback<>(new InFlightCallback<>(callback));
-        sender.send(gateway, unawaited);
-        unawaited.addToPending();
+        PendingCallback<T> request = new PendingCallback<>(new InFlightCallback<>(callback));
+        sender.send(gateway, request);
+        request.addToPending();
         if (stopped) {
-            unawaited.onFailure(closedFailure());
+            request.onFailure(closedFailure());
         }
     }
 
@@ -333,7 +320,7 @@ public final class RequestDispatcher {
     /** Fails all pending requests, which the stopped node will never complete. Called once its lanes have stopped. */
     public void failPending() {
         stopped = true;
-        pending.forEach(unawaited -> unawaited.onFailure(closedFailure()));
+        pending.forEach(request -> request.onFailure(closedFailure()));
     }
 
     /** Registers a task that runs once, on the closing thread, when the node stops; at once if it already has. */
@@ -389,14 +376,14 @@ public final class RequestDispatcher {
     }
 
     /**
-     * The callback of a request on which no thread blocks. It is invoked exactly once: by the node, or by
+     * The callback of a request for which no {@link BlockingCallback} waits. It is invoked exactly once: by the node, or by
      * {@link #failPending}.
      */
-    private final class UnawaitedCallback<T> implements Callback<T> {
+    private final class PendingCallback<T> implements Callback<T> {
         private final Callback<T> callback;
         private final AtomicReference<CallbackState> state = new AtomicReference<>(CallbackState.SENDING);
 
-        UnawaitedCallback(Callback<T> callback) {
+        PendingCallback(Callback<T> callback) {
             this.callback = callback;
         }
 
@@ -435,6 +422,11 @@ public final class RequestDispatcher {
         @Override
         public void onValuesHeld(long bytes) {
             callback.onValuesHeld(bytes);
+        }
+
+        @Override
+        public boolean isAwaited() {
+            return callback.isAwaited();
         }
 
         @Override

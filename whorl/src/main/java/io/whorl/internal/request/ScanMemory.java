@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Charges what the scans of one node or client remember between their pages to the streams' share of the
- * {@link MemoryAccount}. Thread-safe.
+ * Bounds what the scans of one node or client remember between their pages. The bound is independent of the
+ * {@link MemoryAccount}, so that no backlog makes a scan fail. Thread-safe.
  *
  * <p>An application may abandon a scan without notice, so waiting for memory could last for ever. At the limit, the scan
  * that has been idle for the longest time loses its state instead.
@@ -18,11 +18,9 @@ public final class ScanMemory {
     /** A scan may hold this much without a charge, so that large scans do not harm small ones. */
     private static final long FREE_BYTES = 64 << 10;
 
-    /** Leaves half of the streams' share to change streams. */
-    private static final int HEAP_DIVISOR = 16;
+    private static final int HEAP_DIVISOR = 4;
 
     private final Platform platform;
-    private final MemoryAccount memory;
     private final long maxBytes;
 
     /** The least recently used comes first. */
@@ -38,9 +36,8 @@ public final class ScanMemory {
 
     private record ScanCharge(WeakReference<EvictableState> state, long bytes) {}
 
-    public ScanMemory(Platform platform, MemoryAccount memory, long maxHeapBytes) {
+    public ScanMemory(Platform platform, long maxHeapBytes) {
         this.platform = platform;
-        this.memory = memory;
         this.maxBytes = maxHeapBytes / HEAP_DIVISOR;
     }
 
@@ -54,23 +51,18 @@ public final class ScanMemory {
         for (int i = charges.size() - 1; i >= 0; i--) {
             EvictableState charged = charges.get(i).state().get();
             if (charged == null || charged == state) {
-                add(-charges.remove(i).bytes());
+                chargedBytes -= charges.remove(i).bytes();
             }
         }
         if (bytes <= FREE_BYTES) {
             return;
         }
         charges.add(new ScanCharge(platform.newWeakReference(state), bytes));
-        add(bytes);
-        while (!charges.isEmpty() && (chargedBytes > maxBytes || !memory.admitsStreamBytes(0))) {
+        chargedBytes += bytes;
+        while (chargedBytes > maxBytes) {
             ScanCharge oldest = charges.remove(0);
-            add(-oldest.bytes());
+            chargedBytes -= oldest.bytes();
             Optional.ofNullable(oldest.state().get()).ifPresent(EvictableState::evict);
         }
-    }
-
-    private void add(long deltaBytes) {
-        chargedBytes += deltaBytes;
-        memory.addStreamBytes(deltaBytes);
     }
 }

@@ -24,16 +24,19 @@ public record SingleRequest<T, R>(
 
     @Override
     public void start(OpCompletion<R> completion) {
-        requests.sendOrRejectAtOnce(sender, new Callback<>() {
-            @Override
-            public void onSuccess(T result) {
-                ApplicationGuard.complete(completion, decode, result);
-            }
+        requests.sendOrRejectAtOnce(sender, new DecodingCallback<>(decode, completion));
+    }
 
-            @Override
-            public void onFailure(Failure failure) {
-                completion.fail(FailureTranslator.forFuture(failure));
-            }
-        });
+    /** Does not refer to the request, whose value would otherwise stay on the heap until the callback has run. */
+    private record DecodingCallback<T, R>(Function<T, R> decode, OpCompletion<R> completion) implements Callback<T> {
+        @Override
+        public void onSuccess(T result) {
+            ApplicationGuard.complete(completion, decode, result);
+        }
+
+        @Override
+        public void onFailure(Failure failure) {
+            completion.fail(FailureTranslator.forFuture(failure));
+        }
     }
 }

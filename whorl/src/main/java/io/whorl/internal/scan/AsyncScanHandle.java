@@ -4,7 +4,6 @@ import io.whorl.api.AsyncScan;
 import io.whorl.api.KeyPage;
 import io.whorl.api.Page;
 import io.whorl.api.Scan;
-import io.whorl.internal.request.Op;
 import io.whorl.internal.scan.PagedScan.CountStep;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -63,19 +62,19 @@ record AsyncScanHandle<K, V>(PagedScan<K, V> scan) implements AsyncScan<K, V> {
     @Override
     public CompletableFuture<Long> count() {
         CompletableFuture<Long> total = new CompletableFuture<>();
-        count(scan.countOp(), total);
+        count(scan.countOp().start(), total);
         return total;
     }
 
     /** Fetches no further page once the caller has cancelled the total. */
-    private static void count(Op<CountStep> step, CompletableFuture<Long> total) {
-        step.start().whenComplete((count, failure) -> {
+    private static void count(CompletableFuture<CountStep> step, CompletableFuture<Long> total) {
+        step.whenComplete((count, failure) -> {
             if (failure != null) {
                 total.completeExceptionally(failure);
             } else if (count.next().isEmpty()) {
                 total.complete(count.keys());
             } else if (!total.isDone()) {
-                count(count.next().get(), total);
+                count(count.next().get().startAsContinuation(), total);
             }
         });
     }

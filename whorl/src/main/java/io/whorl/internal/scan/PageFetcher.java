@@ -171,7 +171,7 @@ public abstract class PageFetcher<E, T> {
                 callback.onSuccess(new RawPage<>(entries, Optional.empty()));
             } else if (isOver()) {
                 callback.onSuccess(new RawPage<>(entries, Optional.of(next)));
-            } else {
+            } else if (!source.requests().callbacks().failIfResultsAreFull(callback, bytes)) {
                 new PartitionRound(next, concurrency, gateway, callback).send();
             }
         }

@@ -1,9 +1,7 @@
 package io.whorl.internal.update;
 
-import io.whorl.api.OverloadedException;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
-import io.whorl.core.meter.MemoryAccount;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.ApplicationGuard;
 import io.whorl.internal.request.FailureTranslator;
@@ -96,12 +94,6 @@ public record UpdateLoop<R>(RequestDispatcher requests, KeyUpdate<R> update) imp
 
         void start() {
             requests.enter();
-            try {
-                requests.chargeCall(MemoryAccount.REQUEST_BYTES);
-            } catch (OverloadedException e) {
-                requests.leave();
-                throw e;
-            }
             CompletableFuture<Void> granted = new CompletableFuture<>();
             turn = update.enqueue(() -> granted.complete(null));
             if (granted.isDone()) {
@@ -172,7 +164,6 @@ public record UpdateLoop<R>(RequestDispatcher requests, KeyUpdate<R> update) imp
         private void release() {
             if (released.compareAndSet(false, true)) {
                 update.end();
-                requests.memory().release(MemoryAccount.REQUEST_BYTES);
                 requests.leave();
             }
             turn.end();

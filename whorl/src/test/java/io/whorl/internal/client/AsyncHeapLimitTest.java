@@ -28,26 +28,18 @@ class AsyncHeapLimitTest {
 
     private List<Callback<String>> reserveAll(long size) {
         List<Callback<String>> accepted = new ArrayList<>();
-        for (Callback<String> next = limit.tryReserve(size, false, caller);
+        for (Callback<String> next = limit.tryReserve(size, caller);
                 next != null;
-                next = limit.tryReserve(size, false, caller)) {
+                next = limit.tryReserve(size, caller)) {
             accepted.add(next);
         }
         return accepted;
     }
 
     @Test
-    void a_flood_leaves_room_to_renew_a_lock() {
-        reserveAll(10);
-
-        assertThat(limit.tryReserve(200, true, caller)).isNotNull();
-        assertThat(limit.tryReserve(4_000, true, caller)).isNull();
-    }
-
-    @Test
     void a_small_heap_holds_a_burst_of_small_requests_but_no_flood() {
         assertThat(reserveAll(120)).hasSizeBetween(10_000, 20_000);
-        assertThat(limit.failure().detail()).contains("of the 15728640 bytes of heap");
+        assertThat(limit.failure().detail()).contains("requests that are queued or in flight");
     }
 
     @Test

@@ -20,6 +20,6 @@ class FeedChargeTest {
         stuck.removeResult(1 << 20);
 
         assertThat(other.tryAddResult(100_000)).isTrue();
-        assertThat(memory.streamBytes()).isEqualTo(200_000);
+        assertThat(memory.changes.bytes()).isEqualTo(200_000);
     }
 }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.api.Codec;
 import io.whorl.api.OverloadedException;
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
@@ -22,10 +21,8 @@ import org.junit.jupiter.api.Test;
 class ReturnedKeysTest {
     private static final long START_MILLIS = 1_000_000;
 
-    private final MemoryAccount account = new MemoryAccount(64 << 20);
-
-    private ScanMemory memory(long heapBytes) {
-        return new ScanMemory(Platform.system(), account, heapBytes);
+    private static ScanMemory memory(long heapBytes) {
+        return new ScanMemory(Platform.system(), heapBytes);
     }
 
     /** Returns a pass whose table takes 128 KiB. */
@@ -62,7 +59,7 @@ class ReturnedKeysTest {
 
     @Test
     void stops_growing_at_its_share_of_the_heap() {
-        ReturnedKeys returned = new ReturnedKeys(START_MILLIS, memory(16 * 16 * 1_024));
+        ReturnedKeys returned = new ReturnedKeys(START_MILLIS, memory(8 * 16 * 1_024));
         IntStream.range(0, 2_000).forEach(n -> returned.add(match(n, 1, true)));
 
         assertThat(IntStream.range(0, 2_000).filter(n -> returned.contains(key(n))))
@@ -71,25 +68,25 @@ class ReturnedKeysTest {
 
     @Test
     void passes_share_one_limit_at_which_the_idlest_forgets_its_keys() {
-        ScanMemory memory = memory(4 << 20);
+        ScanMemory memory = memory(1 << 20);
         ReturnedKeys busy = pass(memory);
         ReturnedKeys idle = pass(memory);
         busy.addAll(List.of());
 
         ReturnedKeys latest = pass(memory);
 
-        assertThat(account.streamBytes()).isEqualTo(256 << 10);
         assertThat(List.of(busy, idle, latest))
                 .map(pass -> pass.contains(key(0)))
                 .containsExactly(true, false, true);
-        List.of(busy, idle, latest).forEach(ReturnedKeys::release);
-        assertThat(account.streamBytes()).isZero();
+
+        latest.release();
+        pass(memory);
+        assertThat(busy.contains(key(0))).isTrue();
     }
 
     @Test
     void a_pass_without_memory_fails_only_for_a_key_that_it_may_have_returned() {
-        account.addViewBytes(account.bytesLeftForViews());
-        ReturnedKeys returned = pass(memory(64 << 20));
+        ReturnedKeys returned = pass(memory(256 << 10));
 
         returned.requireNoRepetition(List.of(match(-1, START_MILLIS - 1, false)));
 

@@ -1,0 +1,31 @@
+package io.whorl.internal.node;
+
+import io.whorl.core.spi.Transport.ClientSession;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Decides which calls of a client may wait in a full queue, as the blocking calls of the node's own application do. A member
+ * does not know whether a thread waits for a call, so each client gets an allowance. The backlog of another caller then does
+ * not fail a client that has few calls in flight. Thread-safe.
+ */
+final class ClientAllowances {
+    private static final long MAX_BYTES = 4 << 20;
+    private static final int MAX_CALLS = 64;
+
+    /** Has no entry for an idle client. */
+    private final Map<ClientSession, Long> bytesInFlight = new ConcurrentHashMap<>();
+
+    /** Counts a call until it is {@linkplain #remove removed}. Returns true if the client's earlier calls leave room for it. */
+    boolean add(ClientSession client, int callBytes) {
+        return bytesInFlight.merge(client, weight(callBytes), Long::sum) - weight(callBytes) < MAX_BYTES;
+    }
+
+    void remove(ClientSession client, int callBytes) {
+        bytesInFlight.merge(client, -weight(callBytes), (total, delta) -> total + delta == 0 ? null : total + delta);
+    }
+
+    private static long weight(int callBytes) {
+        return Math.max(callBytes, MAX_BYTES / MAX_CALLS);
+    }
+}
