@@ -105,6 +105,7 @@ public final class HostOptions {
     public static Config withDerivedOptions(Config config, Address advertised) {
         NodeMemory memory = config.get(MEMORY);
         return config.with(NodeOptions.ADVERTISE, advertised)
+                .with(NodeOptions.MAX_OPTIONAL_WAIT, config.get(START_TIMEOUT).dividedBy(2))
                 .with(
                         NodeOptions.INBOX,
                         new InboxLimits(config.get(NodeOptions.INBOX).messages(), memory.inboxBytes(config.get(LANES))))

@@ -23,16 +23,18 @@ public final class ReadinessTracker {
      */
     private static final int TIMEOUT_IN_DISCOVERY_INTERVALS = 20;
 
-    /** How many of those timeouts a member waits at most while connection attempts are in progress. */
+    /** How many of those timeouts a member waits at most, for a majority or for TLS connections. */
     private static final int MAX_WAITS = 10;
 
     private final NodeContext context;
     private final Outbox outbox;
+    private final long startedAt;
     private final AtomicBoolean announced = new AtomicBoolean();
 
     ReadinessTracker(NodeContext context, Outbox outbox) {
         this.context = context;
         this.outbox = outbox;
+        this.startedAt = context.ports().cluster().nanoTime();
     }
 
     /** Starts waiting for connections. Called when the node has its first cluster state. */
@@ -55,13 +57,16 @@ public final class ReadinessTracker {
     }
 
     private void announceLater(int waits) {
-        long timeout = TIMEOUT_IN_DISCOVERY_INTERVALS * context.options().nanos(NodeOptions.DISCOVERY_INTERVAL);
         context.ports()
                 .cluster()
-                .schedule(timeout, () -> context.runGuarded(() -> announceUnlessConnecting(waits - 1)));
+                .schedule(timeoutNanos(), () -> context.runGuarded(() -> announceUnlessWorthWaiting(waits - 1)));
     }
 
-    private void announceUnlessConnecting(int waits) {
+    private long timeoutNanos() {
+        return TIMEOUT_IN_DISCOVERY_INTERVALS * context.options().nanos(NodeOptions.DISCOVERY_INTERVAL);
+    }
+
+    private void announceUnlessWorthWaiting(int waits) {
         if (waits > 0
                 && context.ports().transport().filter(this::isWorthWaitingFor).isPresent()) {
             announceLater(waits);
@@ -71,17 +76,32 @@ public final class ReadinessTracker {
     }
 
     /**
-     * A new JVM on a busy machine can need seconds for its first connections, especially with TLS. Without TLS, the node
-     * waits for them only while it lacks a majority, so that one silent member does not delay every start.
+     * A new JVM on a busy machine can need seconds for its first connections, especially with TLS, and nodes that
+     * restart together come up seconds apart. Without TLS, the node waits only while it lacks a majority, so that one silent
+     * member does not delay every start.
      */
     private boolean isWorthWaitingFor(Transport transport) {
-        List<NodeId> members =
-                context.newestState().members().stream().map(Member::id).toList();
+        List<NodeId> members = context.newestState().members().stream()
+                .filter(member -> member.id().equals(context.id()) || mayConnect(member))
+                .map(Member::id)
+                .toList();
         if (members.stream().anyMatch(transport::isEstablishingTls)) {
             return true;
         }
         long reachable = members.stream().filter(outbox::isReachable).count();
-        return 2 * reachable <= members.size() && members.stream().anyMatch(transport::isConnecting);
+        return 2 * reachable <= members.size()
+                && (members.stream().anyMatch(transport::isConnecting) || hasTimeForAnotherWait());
+    }
+
+    /** The copy of a data directory has no addresses for the other members. */
+    private static boolean mayConnect(Member member) {
+        return member.status() != Member.MembershipStatus.REMOVED
+                && member.address().port() != 0;
+    }
+
+    private boolean hasTimeForAnotherWait() {
+        long waited = context.ports().cluster().nanoTime() - startedAt;
+        return waited + timeoutNanos() <= context.options().nanos(NodeOptions.MAX_OPTIONAL_WAIT);
     }
 
     private void announce() {

@@ -60,6 +60,12 @@ public final class NodeOptions {
     public static final ConfigOption<Duration> DISCOVERY_INTERVAL =
             duration("discoveryInterval", Duration.ofMillis(50));
 
+    /**
+     * How long a start may wait at most for nodes that it can do without. The host derives it from the start timeout, so that
+     * such a wait does not fail the start.
+     */
+    public static final ConfigOption<Duration> MAX_OPTIONAL_WAIT = of("maxOptionalWait", Duration.ofMinutes(1));
+
     /** The node's failure domain, such as a rack or a building; empty for none. Applies when the node joins. */
     public static final ConfigOption<String> ZONE =
             of("zone", "").restrict(name -> name.matches(NAME_PATTERN), NAME_RULE);

@@ -41,6 +41,7 @@ final class Discovery {
     private final Member self;
     private final MembershipSettings settings;
     private final BootstrapElection election;
+    private final UnresolvedNames unresolved = new UnresolvedNames();
     /** The nodes whose latest response said that they do not collect votes. */
     private final Set<NodeId> notCollecting = new TreeSet<>();
 
@@ -114,12 +115,12 @@ final class Discovery {
         if (currentState.isAdopting()) {
             return "this node has bootstrapped or found the cluster, and is writing the cluster's state to its storage";
         }
-        return purpose()
-                + deferralReason
-                        .or(() -> rejection.map(reason -> "a connection to another node was rejected: " + reason))
-                        .orElseGet(() -> settings.rejoins()
-                                .map(cluster -> "no member of cluster " + cluster + " has responded")
-                                .orElseGet(() -> election.waitingFor(context::isConnected)));
+        String obstacle = deferralReason
+                .or(() -> rejection.map(reason -> "a connection to another node was rejected: " + reason))
+                .orElseGet(() -> settings.rejoins()
+                        .map(cluster -> "no member of cluster " + cluster + " has responded")
+                        .orElseGet(() -> election.waitingFor(context::isConnected)));
+        return unresolved.appendTo(purpose() + obstacle);
     }
 
     private String purpose() {
@@ -225,7 +226,8 @@ final class Discovery {
 
     /** Records the addresses to which a host name resolves. */
     void onResolved(Address name, List<Address> addresses) {
-        if (!ended) {
+        unresolved.onResolved(name, addresses);
+        if (!ended && !addresses.isEmpty()) {
             election.onResolved(name, addresses);
         }
     }

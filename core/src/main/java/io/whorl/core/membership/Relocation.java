@@ -95,9 +95,9 @@ final class Relocation {
             return true;
         }
         initialState = Optional.of(state);
-        boolean hasNoPeers = contactPoints.isEmpty()
-                && state.members().stream()
-                        .noneMatch(member -> isOther(member) && member.address().port() != 0);
+        boolean hasNoPeers = state.members().stream()
+                .filter(this::isOther)
+                .allMatch(member -> contactPoints.isEmpty() && member.address().port() == 0);
         if (hasNoPeers) {
             // This is a single-node cluster, or the copy of a single data directory.
             sendHeartbeat(knownAddress);

@@ -134,8 +134,8 @@ public interface Transport extends AutoCloseable {
         default void onSelfConnection(Address address) {}
 
         /**
-         * Called when a host name to which a message was sent has been resolved. There is at least one address, and
-         * each may belong to a different node.
+         * Called when a host name to which a message was sent has been looked up. Each address may belong to a different
+         * node. There is none if the name does not resolve.
          */
         default void onResolved(Address name, List<Address> addresses) {}
 

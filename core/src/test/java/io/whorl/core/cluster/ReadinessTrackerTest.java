@@ -2,8 +2,10 @@ package io.whorl.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -51,7 +53,20 @@ class ReadinessTrackerTest {
     }
 
     @Test
-    void a_node_whose_connection_attempts_have_failed_does_not_wait() {
+    void the_first_node_of_a_restarted_cluster_waits_for_a_majority() {
+        nodes.forEach(WorldNode::kill);
+        restart(false);
+        assertThat(restarted.ready).isFalse();
+
+        nodes.get(1).start();
+        world.run(2_000);
+
+        assertThat(restarted.ready).isTrue();
+    }
+
+    @Test
+    void the_wait_for_a_majority_ends_before_a_short_start_timeout() {
+        restarted.options = config -> config.with(NodeOptions.MAX_OPTIONAL_WAIT, Duration.ofMillis(2_500));
         world.isolate(restarted);
         restart(false);
         assertThat(restarted.ready).isTrue();

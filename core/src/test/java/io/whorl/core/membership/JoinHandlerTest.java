@@ -284,6 +284,21 @@ class JoinHandlerTest {
     }
 
     @Test
+    void a_single_node_that_gets_another_address_and_contact_points_is_joined_at_that_address() {
+        WorldNode alone = world.cluster(1).get(0);
+        alone.kill();
+        world.node(1).storage = alone.storage;
+        List<WorldNode> nodes = List.of(world.node(1), world.node(2), world.node(3));
+
+        nodes.forEach(node -> node.contacts(nodes.toArray(WorldNode[]::new)).start());
+        world.run(5_000);
+
+        assertThat(nodes).allMatch(node -> node.ready);
+        assertThat(stateOf(nodes.get(2)).member(alone.id()).map(Member::address))
+                .contains(nodes.get(0).address);
+    }
+
+    @Test
     void an_invalid_change_is_rejected_with_its_reason_on_every_node() {
         List<WorldNode> nodes = world.cluster(3);
         for (WorldNode node : nodes) {

@@ -71,7 +71,7 @@ final class ConfiguredNode {
 
     private static Whorl startAndDefineBuckets(
             WhorlBuilder builder, List<String> contactPoints, ConfiguredBuckets buckets) {
-        StartupNotice notice = new StartupNotice(contactPoints, StartupNotice.DELAY, LOG::warn);
+        StartupNotice notice = new StartupNotice(contactPoints, StartupNotice.DELAY, LOG::info);
         Whorl node;
         try (notice) {
             node = builder.start();

@@ -29,8 +29,8 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /**
- * Configures the application's node. The node starts with the application, and is closed after the web server and all
- * beans that depend on the node.
+ * Configures the application's node. The node starts with the application, and is closed after the web server and
+ * the application's beans.
  */
 @AutoConfiguration(
         afterName = {
@@ -46,6 +46,11 @@ public class WhorlAutoConfiguration {
     @Bean
     static ConfigurationPropertiesBindHandlerAdvisor whorlDurationBinding() {
         return DurationBinding::new;
+    }
+
+    @Bean
+    static NodeDestructionOrder whorlDestructionOrder() {
+        return new NodeDestructionOrder();
     }
 
     @Bean

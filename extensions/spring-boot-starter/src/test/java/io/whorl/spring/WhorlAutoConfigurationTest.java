@@ -72,6 +72,21 @@ class WhorlAutoConfigurationTest {
     }
 
     @Test
+    void the_node_outlives_a_bean_that_uses_it_without_depending_on_it() {
+        AtomicReference<Whorl> node = new AtomicReference<>();
+        AtomicReference<Boolean> wasStopped = new AtomicReference<>();
+        DisposableBean flush =
+                () -> wasStopped.set(node.get().status().stopped().isPresent());
+
+        application
+                .withBean("flush", DisposableBean.class, () -> flush)
+                .run(context -> node.set(context.getBean(Whorl.class)));
+
+        assertThat(wasStopped).hasValue(false);
+        assertThat(node.get().status().stopped()).isPresent();
+    }
+
+    @Test
     void properties_and_then_customizers_reach_the_builder(@TempDir Path directory) {
         application
                 .withPropertyValues(

@@ -64,6 +64,7 @@ public final class Dialer {
     private boolean stopped;
     private int backoffSequence; // incremented for each backoff delay, so that a superseded timer does nothing
     private boolean backingOff;
+    private boolean unresolved;
     private long connectedNanos;
     private volatile boolean tlsRequired;
     private long dialedNanos;
@@ -92,6 +93,7 @@ public final class Dialer {
      *     node other than the expected one
      */
     public int beginAttempt(int addresses) {
+        unresolved = false;
         addressCount = addresses;
         return failures % addresses;
     }
@@ -151,6 +153,18 @@ public final class Dialer {
         tlsTimedOut = false;
         rejections = 0;
         connectedNanos = System.nanoTime();
+    }
+
+    /**
+     * Called when the attempt has failed because the host name does not resolve. That is no warning, because the name of a
+     * container usually disappears while the container restarts.
+     */
+    public void onUnresolved(String reason) {
+        if (!unresolved) {
+            unresolved = true;
+            LOG.info("the host name of {} does not resolve: {}", address, reason);
+        }
+        onFailure("its host name does not resolve", DialFailure.UNREACHABLE);
     }
 
     /** Called when the attempt has failed. Schedules the next one. */

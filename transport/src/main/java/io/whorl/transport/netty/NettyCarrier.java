@@ -148,8 +148,7 @@ final class NettyCarrier implements Carrier {
     public void dial(Address to, Dialer dialer) {
         resolver.resolve(to, (resolved, failure) -> {
             if (failure != null) {
-                runOnRegistryThread(() -> dialer.onFailure(
-                        "its host name cannot be resolved: " + failure.getMessage(), Dialer.DialFailure.UNREACHABLE));
+                runOnRegistryThread(() -> dialer.onUnresolved(failure.getMessage()));
             } else {
                 runOnRegistryThread(() -> connect(resolved, dialer.beginAttempt(resolved.size()), 1, dialer));
             }
@@ -166,6 +165,8 @@ final class NettyCarrier implements Carrier {
                                     NetUtil.toAddressString(socketAddress.getAddress()), socketAddress.getPort()))
                             .toList();
                     runOnRegistryThread(() -> registry.sink().onResolved(name, addresses));
+                } else {
+                    runOnRegistryThread(() -> registry.sink().onResolved(name, List.of()));
                 }
             });
         }

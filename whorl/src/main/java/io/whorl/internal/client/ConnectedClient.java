@@ -177,7 +177,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, Dispatche
         while (connections.state().isEmpty()) {
             long remainingNanos = deadline - platform.nanoTime();
             if (remainingNanos <= 0) {
-                throw new StartFailedException(describeConnectTimeout(), null);
+                throw new StartFailedException(connections.unresolvedNames().appendTo(describeConnectTimeout()), null);
             }
             connections.discover();
             platform.parkNanos(this, Math.min(remainingNanos, MemberConnections.DISCOVERY_INTERVAL_NANOS));

@@ -6,6 +6,7 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.coordinate.PeerClock;
 import io.whorl.core.liveness.PeerMonitor;
+import io.whorl.core.membership.UnresolvedNames;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
@@ -79,6 +80,7 @@ public final class MemberConnections implements Transport.Sink {
     private final AtomicLong requestIds = new AtomicLong();
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private final PeerMonitor monitor;
+    private final UnresolvedNames unresolved = new UnresolvedNames();
 
     /** The members that have announced that they are about to close. */
     private final Set<NodeId> closing = ConcurrentHashMap.newKeySet();
@@ -129,6 +131,10 @@ public final class MemberConnections implements Transport.Sink {
     /** Sets the task that runs, on any thread, when a member has connected or a newer cluster state has arrived. */
     void onProgress(Runnable listener) {
         progressListener = listener;
+    }
+
+    UnresolvedNames unresolvedNames() {
+        return unresolved;
     }
 
     /** Returns the reason why a member last rejected this client, if any. */
@@ -485,6 +491,11 @@ public final class MemberConnections implements Transport.Sink {
     public void onRejected(HandshakeRejection rejection) {
         lastRejection = Optional.of(rejection.reason());
         binding.onRejection(rejection);
+    }
+
+    @Override
+    public void onResolved(Address name, List<Address> addresses) {
+        unresolved.onResolved(name, addresses);
     }
 
     @Override

@@ -24,6 +24,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
 
 /** The production environment, with real files, sockets and threads. */
 final class ProductionEnvironment implements NodeEnvironment {
@@ -40,6 +41,8 @@ final class ProductionEnvironment implements NodeEnvironment {
     public NodeResources open(Config config, Function<String, ThreadFactory> threads, Consumer<Throwable> failures) {
         FutureTask<Optional<NettyTransport>> network = new FutureTask<>(() -> transport(config, threads));
         if (config.find(HostOptions.LISTEN).isPresent()) {
+            // SLF4J prints warnings if one thread logs while another initializes it.
+            LoggerFactory.getILoggerFactory();
             // In parallel with the storage: in a new JVM each takes a tenth of a second to load its library.
             // Netty also leaves a thread-local on this thread, which on the caller's would keep the class loader.
             threads.apply("opener").newThread(network).start();

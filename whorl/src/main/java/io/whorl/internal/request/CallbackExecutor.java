@@ -6,6 +6,7 @@ import io.whorl.core.message.Failure;
 import io.whorl.core.meter.MemoryAccount;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.platform.WorkerPool;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -237,6 +238,8 @@ public final class CallbackExecutor {
 
     /**
      * Shuts down the node's own pool, after its queued callbacks have run. The application's executor is not shut down.
+     * A callback that has called {@code System.exit} is not awaited: it waits for the shutdown hooks, and one of those
+     * usually waits for this method.
      */
     public void close() {
         if (ownPool.isEmpty()) {
@@ -251,16 +254,25 @@ public final class CallbackExecutor {
                 try {
                     watchdog.check(); // The timer has stopped with the node.
                     platform.join(thread, STALL_TIMEOUT_NANOS);
+                    if (isExiting(thread)) {
+                        break;
+                    }
                 } catch (InterruptedException e) {
                     interrupted = true;
                 }
             }
         }
-        if (!isOwnThread() && !pool.isTerminated()) {
+        if (!isOwnThread() && !pool.isTerminated() && deadline - platform.nanoTime() <= 0) {
             LOG.warn("callbacks of the application are still running {} s after the node was closed", CLOSE_SECONDS);
         }
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static boolean isExiting(Thread thread) {
+        return Arrays.stream(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals(Runtime.class.getName())
+                        && frame.getMethodName().equals("exit"));
     }
 }

@@ -12,7 +12,8 @@ import org.springframework.scheduling.TaskScheduler;
 
 /**
  * Makes Spring destroy the schedulers and task executors before the node. They wait for their jobs or interrupt them, and
- * those jobs need the node to finish and to release their locks.
+ * those jobs need the node to finish and to release their locks. The starter closes the node last anyway, unless the
+ * application defines the node and makes it depend on a bean that Spring destroys earlier.
  */
 final class SchedulerShutdownOrder implements ApplicationListener<ContextClosedEvent> {
     private static final List<Class<?>> JOB_RUNNERS =
