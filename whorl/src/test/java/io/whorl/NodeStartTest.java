@@ -205,6 +205,23 @@ class NodeStartTest {
     }
 
     @Test
+    void a_node_that_has_run_alone_and_its_contact_point_are_both_unhealthy() {
+        Whorl.builder().clusterName("shop").dataDirectory(directory).start().close();
+        Whorl first = opened(listening().start());
+
+        Whorl second = opened(listening(1)
+                .contactPoints(first.address())
+                .dataDirectory(directory)
+                .start());
+
+        await().untilAsserted(() -> assertThat(List.of(first.status(), second.status()))
+                .allSatisfy(status -> {
+                    assertThat(status.isHealthy()).isFalse();
+                    assertThat(status.toString()).contains("a second cluster is running");
+                }));
+    }
+
+    @Test
     void closing_a_starting_node_fails_its_ready_stage() {
         Whorl first = opened(listening().foundingNodes(3).startAsync());
         CompletableFuture<Whorl> ready = first.ready().toCompletableFuture();

@@ -38,6 +38,8 @@ import java.util.OptionalLong;
  *     leaves this and the three preceding components empty
  * @param purgeBlocked why the node cannot remove deleted data from its files, or expired values while it is short of
  *     space; empty if it can. Also present while the node keeps files of a damaged database
+ * @param membershipProblems the mistakes of the deployment that this node has noticed, each with its remedy: a second
+ *     cluster of the same name, or members that stay closed while new nodes join
  */
 public record NodeStatus(
         String nodeId,
@@ -60,7 +62,8 @@ public record NodeStatus(
         OptionalLong moveBandwidth,
         OptionalInt clusterLevel,
         OptionalInt supportedLevel,
-        Optional<String> purgeBlocked) {
+        Optional<String> purgeBlocked,
+        List<String> membershipProblems) {
 
     /** Creates a status without data loss. */
     public NodeStatus(
@@ -185,6 +188,54 @@ public record NodeStatus(
                 Optional.empty());
     }
 
+    /** Creates a status without membership problems. */
+    public NodeStatus(
+            String nodeId,
+            String address,
+            long epoch,
+            LastEnd lastEnd,
+            Optional<String> stopped,
+            List<MemberStatus> members,
+            List<String> voters,
+            List<MoveStatus> moves,
+            int slotsLeft,
+            int retiring,
+            int replicas,
+            int catchingUp,
+            List<ReplicaDoubt> inDoubt,
+            boolean storageFull,
+            List<Integer> silentLanes,
+            List<DataLoss> lost,
+            Optional<MoveProgress> incoming,
+            OptionalLong moveBandwidth,
+            OptionalInt clusterLevel,
+            OptionalInt supportedLevel,
+            Optional<String> purgeBlocked) {
+        this(
+                nodeId,
+                address,
+                epoch,
+                lastEnd,
+                stopped,
+                members,
+                voters,
+                moves,
+                slotsLeft,
+                retiring,
+                replicas,
+                catchingUp,
+                inDoubt,
+                storageFull,
+                silentLanes,
+                lost,
+                incoming,
+                moveBandwidth,
+                clusterLevel,
+                supportedLevel,
+                purgeBlocked,
+                List.of());
+    }
+
     /** Rejects null components and copies the lists. */
     public NodeStatus {
         Objects.requireNonNull(nodeId, "nodeId");
@@ -202,6 +253,7 @@ public record NodeStatus(
         inDoubt = List.copyOf(inDoubt);
         silentLanes = List.copyOf(silentLanes);
         lost = List.copyOf(lost);
+        membershipProblems = List.copyOf(membershipProblems);
     }
 
     /** Returns the status of the member with this id, or empty if there is no such member. */
@@ -233,7 +285,7 @@ public record NodeStatus(
     /**
      * Returns true if the node is running and all of the following hold: every member is alive and connected; the node
      * stores no hints; no replica is lagging, catching up or quarantined; no lane is stalled; the disk has space for
-     * writes; no purge is blocked; and there is no unaccepted data loss.
+     * writes; no purge is blocked; and there is no unaccepted data loss and no membership problem.
      *
      * <p>A node learns of a missed write only when it hears from a peer. {@link MemberStatus#ahead} shows whether the
      * members have all writes of this node.
@@ -247,6 +299,7 @@ public record NodeStatus(
                 && !storageFull
                 && purgeBlocked.isEmpty()
                 && lost.isEmpty()
+                && membershipProblems.isEmpty()
                 && members.stream().allMatch(NodeStatus::isHealthy);
     }
 
@@ -263,7 +316,8 @@ public record NodeStatus(
 
     /**
      * Formats the status for a log: one line for the node, then one per member, one for the progress of the moves to
-     * this node, and one per move that it executes, per quarantined replica, and per bucket with lost data.
+     * this node, and one per move that it executes, per quarantined replica, per bucket with lost data, and per
+     * membership problem.
      */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
@@ -289,6 +343,7 @@ public record NodeStatus(
         inDoubt.forEach(quarantined -> lines.add(
                 "quarantined: " + quarantined.bucket() + "/" + quarantined.partition() + ": " + quarantined.reason()));
         lost.forEach(loss -> lines.add("lost: " + loss));
+        membershipProblems.forEach(problem -> lines.add("membership: " + problem));
         return List.copyOf(lines);
     }
 

@@ -36,6 +36,7 @@ public final class ClusterHost implements ClusterLink {
     private final ReadinessTracker readiness;
     private final MoveProposer moves;
     private final FormerPeers formerPeers;
+    private final MembershipProblems problems;
 
     /** Needs the node's identity, and is therefore null until {@link #open}. */
     private MembershipHost membership;
@@ -61,6 +62,7 @@ public final class ClusterHost implements ClusterLink {
         this.moves = new MoveProposer(
                 context, this, hintBudget, new GuardedLane(context.ports().cluster(), context::runGuarded));
         this.formerPeers = new FormerPeers(context, connections, this::forget);
+        this.problems = new MembershipProblems(context, connections);
         context.lifecycle().register(this::stop);
     }
 
@@ -112,6 +114,7 @@ public final class ClusterHost implements ClusterLink {
         if (previous == null) {
             readiness.start();
         } else {
+            problems.onStateChanged(previous, newer);
             ClusterStateDiff.between(context.id(), previous, newer).forEach(context::emit);
         }
     }
@@ -139,6 +142,10 @@ public final class ClusterHost implements ClusterLink {
 
     public MembershipHost membership() {
         return membership;
+    }
+
+    public MembershipProblems problems() {
+        return problems;
     }
 
     public DataLossReporter losses() {

@@ -81,6 +81,7 @@ public final class MembershipHost implements MembershipContext {
                         options.find(NodeOptions.FOUNDING_NODES),
                         options.get(NodeOptions.PARTITIONS),
                         options.nanos(NodeOptions.DISCOVERY_INTERVAL),
+                        options.nanos(NodeOptions.MAX_OPTIONAL_WAIT),
                         options.find(NodeOptions.REPLACES),
                         options.find(NodeOptions.REJOINS)));
         this.failureDetector = new FailureDetectorHost(context, table, shards, hintBudget, lane);
@@ -127,6 +128,10 @@ public final class MembershipHost implements MembershipContext {
     /** Returns the guard that tracks the storage positions of the members. */
     public RollbackGuard rollbackGuard() {
         return rollbackGuard;
+    }
+
+    public MembershipProblems problems() {
+        return cluster.problems();
     }
 
     /** Returns this node's failure detector. */

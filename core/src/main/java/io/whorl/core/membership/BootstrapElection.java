@@ -183,6 +183,16 @@ final class BootstrapElection {
                 .toList();
     }
 
+    /** Returns the host names that resolve to several nodes. */
+    List<Address> sharedHostNames() {
+        return hostNames().stream().filter(name -> nodesAt(name).size() > 1).toList();
+    }
+
+    /** Returns true if this node is its only contact point and needs no other vote, so that it has no node to ask. */
+    boolean isOnlyContactPoint() {
+        return !contactPoints.isEmpty() && others().isEmpty() && requiredVotes() == 1;
+    }
+
     ClusterMessage.StillDiscovering discoveryResponse() {
         return new ClusterMessage.StillDiscovering(isCollector(), firstContactPoint());
     }

@@ -34,6 +34,9 @@ final class Discovery {
     private static final int TIMEOUT_IN_INTERVALS = 20;
     private static final int LOG_PERIOD_IN_INTERVALS = 100;
 
+    /** How long the only contact point waits to be dialed. By default three seconds, which exceeds the transport's backoff. */
+    private static final int DIAL_WAIT_IN_INTERVALS = 60;
+
     private final MembershipContext context;
     private final KnownClusterState currentState;
     private final MembershipStore store;
@@ -47,6 +50,9 @@ final class Discovery {
 
     /** The nodes that collect votes, each with the time at which it first said so. */
     private final Map<NodeId, Long> collectingSince = new TreeMap<>();
+
+    /** The nodes that were found to belong to a cluster. */
+    private final Set<NodeId> metMembers = new TreeSet<>();
 
     private Optional<String> deferralReason = Optional.empty();
     /** Why a handshake has failed since the last one that succeeded. Written on the transport's threads. */
@@ -85,7 +91,12 @@ final class Discovery {
         }
         // Sync the identity first. An admitted node may become a voter at once, possibly the only one, so a power loss
         // must not erase its identity.
-        currentState.afterSync(this::poll);
+        currentState.afterSync(() -> {
+            poll();
+            if (!settings.contactPoints().isEmpty()) {
+                context.schedule(dialWaitNanos(), this::bootstrapIfPossible);
+            }
+        });
     }
 
     /** Ends discovery, because this node has joined a cluster or never will. */
@@ -110,6 +121,11 @@ final class Discovery {
         return election.others();
     }
 
+    /** Returns the contact points that resolve to several nodes. */
+    List<Address> sharedHostNames() {
+        return election.sharedHostNames();
+    }
+
     /** Describes what discovery is waiting for, for the log and for the error of a start that times out. */
     String waitingFor() {
         if (currentState.isAdopting()) {
@@ -119,8 +135,18 @@ final class Discovery {
                 .or(() -> rejection.map(reason -> "a connection to another node was rejected: " + reason))
                 .orElseGet(() -> settings.rejoins()
                         .map(cluster -> "no member of cluster " + cluster + " has responded")
-                        .orElseGet(() -> election.waitingFor(context::isConnected)));
+                        .orElseGet(this::bootstrapObstacle));
         return unresolved.appendTo(purpose() + obstacle);
+    }
+
+    private String bootstrapObstacle() {
+        if (!metMembers.isEmpty()) {
+            return "this node has reached a member of an existing cluster, and waits to be admitted; start that cluster's members."
+                    + " If the cluster is permanently gone, start this node again";
+        }
+        return election.isOnlyContactPoint()
+                ? "this node is its only contact point, and waits briefly for members of an existing cluster to connect"
+                : election.waitingFor(context::isConnected);
     }
 
     private String purpose() {
@@ -215,6 +241,10 @@ final class Discovery {
         return context.now() - startedAt > timeoutNanos();
     }
 
+    private long dialWaitNanos() {
+        return Math.min(DIAL_WAIT_IN_INTERVALS * settings.discoveryInterval(), settings.maxOptionalWait());
+    }
+
     private long timeoutNanos() {
         return TIMEOUT_IN_INTERVALS * settings.discoveryInterval();
     }
@@ -227,7 +257,7 @@ final class Discovery {
     /** Records the addresses to which a host name resolves. */
     void onResolved(Address name, List<Address> addresses) {
         unresolved.onResolved(name, addresses);
-        if (!ended && !addresses.isEmpty()) {
+        if (!addresses.isEmpty()) {
             election.onResolved(name, addresses);
         }
     }
@@ -286,6 +316,7 @@ final class Discovery {
 
     /** Handles the response of a member that cannot admit this node yet. */
     void onDeferred(NodeId from, ClusterMessage.JoinDeferred response) {
+        metMembers.add(from);
         String reason = "node " + from + " of the cluster responded: " + response.reason();
         if (!deferralReason.equals(Optional.of(reason))) {
             LOG.info("Node {} is waiting to join the cluster: {}", self.id(), reason);
@@ -345,8 +376,10 @@ final class Discovery {
     }
 
     private void bootstrapIfPossible() {
-        if (currentState.isAdopting()
+        if (ended
+                || currentState.isAdopting()
                 || settings.rejoins().isPresent()
+                || mayClusterExist()
                 || !election.canBootstrap(hasWaitedLongEnough(), context::isConnected, context.contacts())) {
             return;
         }
@@ -365,6 +398,21 @@ final class Discovery {
                 initialState.id(),
                 initialState.members().size());
         currentState.adopt(initialState);
+    }
+
+    /**
+     * Returns true if a bootstrap could create a second cluster. Once a cluster that this node has met is out of reach, only
+     * the vote of another node suggests that it is gone, as after a restart of all nodes without data directories.
+     */
+    private boolean mayClusterExist() {
+        context.contacts().stream()
+                .filter(contact -> contact.cluster().isPresent())
+                .forEach(contact -> metMembers.add(contact.node()));
+        if (metMembers.isEmpty()) {
+            return election.isOnlyContactPoint() && context.now() - startedAt < dialWaitNanos();
+        }
+        return metMembers.stream().anyMatch(context::isConnected)
+                || election.initialMembers(context::isConnected).size() < 2;
     }
 
     /**

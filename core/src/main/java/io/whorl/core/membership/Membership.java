@@ -50,6 +50,7 @@ public final class Membership {
     private final KnownClusterState currentState;
     private final Member self;
     private final Discovery discovery;
+    private final ContactPointPoll contactPointPoll;
     private final ChangeQueue queue;
     private final ChangeRequester changes;
     private final StateRefresh stateRefresh;
@@ -74,6 +75,7 @@ public final class Membership {
      * @param bootstrapNodes the number of votes that a bootstrap needs; empty for the nodes behind the contact points
      * @param partitions Q, the number of partitions, if this node bootstraps the cluster
      * @param discoveryInterval the initial interval between discovery attempts, in nanoseconds
+     * @param maxOptionalWait the limit of a wait for nodes that the start can do without, in nanoseconds
      * @param replaces the lost member that this node replaces when it joins, if configured
      * @param rejoins the only cluster that this node may join, if any; the node then takes no part in a bootstrap
      */
@@ -83,6 +85,7 @@ public final class Membership {
             Optional<Integer> bootstrapNodes,
             int partitions,
             long discoveryInterval,
+            long maxOptionalWait,
             Optional<NodeId> replaces,
             Optional<ClusterId> rejoins) {}
 
@@ -97,6 +100,7 @@ public final class Membership {
         this.attemptTimeoutNanos = ATTEMPT_TIMEOUT_NANOS;
         this.currentState = new KnownClusterState(context, storage, this::onStateKnown);
         this.discovery = new Discovery(context, currentState, new MembershipStore(storage), random, self, settings);
+        this.contactPointPoll = new ContactPointPoll(context, discovery);
         this.queue = new ChangeQueue(context, currentState, storage, random, self.id(), attemptTimeoutNanos);
         this.changes =
                 new ChangeRequester(context, currentState, queue, self.id(), attemptTimeoutNanos, random.nextLong());
@@ -131,6 +135,7 @@ public final class Membership {
     public void stop(FailureType kind, String detail) {
         ended = true;
         discovery.stop();
+        contactPointPoll.stop();
         relocation.stop();
         currentState.stop();
         queue.abort(kind, detail);
@@ -367,6 +372,7 @@ public final class Membership {
             // Addresses may have changed while this node was down.
             discovery.sendHeartbeatOnce();
         }
+        contactPointPoll.start();
     }
 
     /**

@@ -90,6 +90,11 @@ public final class NodeMonitor {
         return cluster.membership().isRejected();
     }
 
+    /** See {@link io.whorl.core.cluster.MembershipProblems#current}. */
+    public List<String> membershipProblems() {
+        return cluster.problems().current();
+    }
+
     /** Returns true for the node itself, and for a member that is connected, not draining, and not marked dead. */
     public boolean isReachable(NodeId member) {
         return outbox.isReachable(member);

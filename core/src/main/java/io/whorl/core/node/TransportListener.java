@@ -106,7 +106,13 @@ final class TransportListener implements Transport.Sink {
     @Override
     public Optional<HandshakeRejection> checkPeer(Hello peer, Optional<Address> reachedAt) {
         ClusterState knownState = context.state().orElse(null);
-        Optional<HandshakeRejection> rejection = hello().rejectionReason(peer)
+        Hello own = hello();
+        if (own.isOfSecondCluster(peer)) {
+            String reason = own.rejectionReason(peer).orElseThrow();
+            membershipHost.problems().onSecondCluster(reason);
+            return Optional.of(new HandshakeRejection(HandshakeRejectionType.OTHER_CLUSTER, reason));
+        }
+        Optional<HandshakeRejection> rejection = own.rejectionReason(peer)
                 .or(() -> Optional.ofNullable(knownState).flatMap(state -> peer.tooOldFor(state.level())))
                 .map(text -> new HandshakeRejection(HandshakeRejectionType.MISCONFIGURED, text))
                 .or(() -> membershipHost.identityGuard().checkHandshake(peer, reachedAt))
@@ -194,6 +200,9 @@ final class TransportListener implements Transport.Sink {
         if (rejection.kind() != HandshakeRejectionType.NOT_YET) {
             membershipHost.setRejection(Optional.of(rejection.reason()));
         }
+        if (rejection.kind() == HandshakeRejectionType.OTHER_CLUSTER) {
+            membershipHost.problems().onSecondCluster(rejection.reason());
+        }
         if (rejection.kind() == HandshakeRejectionType.ROLLED_BACK) {
             runOnClusterLane(() -> membershipHost.rollbackGuard().onRejected(rejection.reason()));
         }
@@ -216,6 +225,7 @@ final class TransportListener implements Transport.Sink {
     @Override
     public void onConnected(NodeId peer, long peerIncarnation) {
         membershipHost.setRejection(Optional.empty());
+        membershipHost.problems().onConnected(peer);
         membershipHost.identityGuard().onConnected(peer, peerIncarnation);
         outbox.monitor().onConnected(peer);
         connections.onConnected(peer, peerIncarnation, context.ports().cluster().nanoTime());

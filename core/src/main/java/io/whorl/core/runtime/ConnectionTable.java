@@ -111,6 +111,12 @@ public final class ConnectionTable {
         return last != null && last.incarnation == incarnation;
     }
 
+    /** Returns true if the node's latest incarnation is draining or has closed. */
+    public boolean hasSentGoodbye(NodeId node) {
+        Hello handshake = handshakes.get(node);
+        return handshake != null && isDraining(node, handshake.incarnation());
+    }
+
     /** Returns true if that incarnation is draining and no new requests may be sent to it. */
     public boolean isAvoided(NodeId node, long incarnation) {
         DrainingPeer last = draining.isEmpty() ? null : draining.get(node);

@@ -152,6 +152,12 @@ public final class WorldNode implements NodeListener {
         return stopped;
     }
 
+    /** Starts to drain the node, as its host does before a close. The process ends as soon as that is done. */
+    public void drainAndExit() {
+        node.dataReports().count();
+        node.drain(() -> world.schedule(0, this::kill));
+    }
+
     /** Returns the node's handshake. */
     Hello hello() {
         Hello hello = sink.hello();

@@ -158,6 +158,11 @@ record ClusterWarning(boolean critical, String problem, String remedy) {
                         false,
                         status.address() + " cannot remove deleted or expired data.",
                         "The node reports: " + reason + ".")));
+        status.membershipProblems()
+                .forEach(problem -> warnings.add(new ClusterWarning(
+                        true,
+                        status.address() + " has noticed a mistake in the deployment.",
+                        "The node reports: " + problem + ".")));
         if (status.storageFull()) {
             warnings.add(new ClusterWarning(
                     true,

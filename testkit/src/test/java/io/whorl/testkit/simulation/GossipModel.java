@@ -184,6 +184,7 @@ final class GossipModel {
                             Optional.of(1),
                             initialState.ring().partitions(),
                             50 * Kernel.MILLI,
+                            0,
                             Optional.empty(),
                             Optional.empty()));
             this.detector = new FailureDetector(

@@ -108,7 +108,8 @@ record StatusAssembler(
                         .or(() -> reports.stream()
                                 .flatMap(report -> report.sweepObstacle().stream())
                                 .findFirst())
-                        .or(() -> damagedFiles));
+                        .or(() -> damagedFiles),
+                node.membershipProblems());
     }
 
     private List<DataLoss> losses(Optional<ClusterState> state, Collection<LaneStatus> reports) {

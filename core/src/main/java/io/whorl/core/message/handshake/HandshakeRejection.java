@@ -20,7 +20,7 @@ public record HandshakeRejection(HandshakeRejectionType kind, String reason) {
         IDENTITY_IN_USE,
         /** The rejected node's data directory is older than a position that it reported earlier. The node stops. */
         ROLLED_BACK,
-        /** The rejected client belongs to another cluster than the node. The client retries at long intervals. */
+        /** The rejected client or node belongs to another cluster. It retries at long intervals. */
         OTHER_CLUSTER
     }
 

@@ -131,7 +131,7 @@ public record Hello(
                     + node + " belongs to '" + clusterName
                     + "': give both the same clusterName, or correct the contact points");
         }
-        if (cluster.isPresent() && peer.cluster.isPresent() && !cluster.equals(peer.cluster)) {
+        if (isOfSecondCluster(peer)) {
             return Optional.of(peer.describe() + " carries the id of another cluster "
                     + peer.cluster.get() + " with the same name '" + clusterName + "', but node " + node
                     + " belongs to "
@@ -150,6 +150,14 @@ public record Hello(
                     + " missing, and start it with a new one");
         }
         return Optional.empty();
+    }
+
+    /** Returns true if the peer's cluster has the same name as this one, but was bootstrapped separately. */
+    public boolean isOfSecondCluster(Hello peer) {
+        return clusterName.equals(peer.clusterName)
+                && cluster.isPresent()
+                && peer.cluster.isPresent()
+                && !cluster.equals(peer.cluster);
     }
 
     private String describe() {

@@ -84,6 +84,7 @@ record MemberHealth(NodeStatus status, Metrics metrics) {
             problems.add("disk full: " + address + " rejects writes. Free some space, or add a node.");
         }
         status.purgeBlocked().ifPresent(reason -> problems.add("purge blocked: " + address + ": " + reason));
+        status.membershipProblems().forEach(problem -> problems.add("membership: " + problem));
         status.stopped().ifPresent(reason -> problems.add("stopped: " + address + ": " + reason));
         OptionalLong certificateDays = certificateDays();
         if (certificateDays.isPresent() && certificateDays.getAsLong() < MIN_CERTIFICATE_DAYS) {
