@@ -126,7 +126,8 @@ public interface Whorl extends BucketOperations, NodeOperations, AutoCloseable {
     /**
      * Stops the node. It rejects new requests, gives requests in flight up to 10 seconds to complete, syncs its
      * storage, and releases every thread, port and file. The node remains a member of its cluster and is expected to
-     * return. Repeated calls wait for the first call to finish, and have no other effect.
+     * return. A node without a data directory cannot return, so it hands over its vote, and the next node that joins takes
+     * its place. Repeated calls wait for the first call to finish, and have no other effect.
      *
      * @throws IllegalStateException if called on one of the node's internal threads
      */

@@ -83,6 +83,16 @@ public final class ClusterHost implements ClusterLink {
         context.ports().cluster().execute(() -> context.runGuarded(membership::start));
     }
 
+    /** Drains the node, and then hands over its vote if it cannot return. Called on the cluster lane. */
+    public void drain(Runnable done) {
+        drainProtocol.start(() -> {
+            if (context.options().get(NodeOptions.PERSISTENT)
+                    || !context.runGuarded(() -> membership.handOverVote(done))) {
+                done.run();
+            }
+        });
+    }
+
     private void stop(FailureType kind, String detail, Runnable stopped) {
         context.ports().cluster().execute(() -> {
             if (membership != null) {

@@ -102,6 +102,10 @@ public final class DrainProtocol {
         resign(0, drained);
     }
 
+    boolean isDraining() {
+        return draining;
+    }
+
     /** Peers pass over a node from its goodbye on, so it must have completed its updates by then. */
     private void resign(long delayNanos, Runnable drained) {
         Predicate<Shard> hasResigned = shard -> shard.context.roles().resign();

@@ -30,6 +30,8 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.state.Departures;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -151,6 +153,11 @@ public final class MembershipHost implements MembershipContext {
         membership.findNewest(callback);
     }
 
+    /** See {@link Membership#handOverVote}. */
+    void handOverVote(Runnable done) {
+        membership.handOverVote(done);
+    }
+
     void ifVotersRespond(Runnable task) {
         membership.ifVotersRespond(task);
     }
@@ -257,6 +264,22 @@ public final class MembershipHost implements MembershipContext {
         return cluster.dataReports()
                 .isPersistent(member)
                 .or(() -> rollbackGuard.hasPosition(member) ? Optional.of(true) : Optional.empty());
+    }
+
+    @Override
+    public Departures departures() {
+        List<NodeId> closing = new ArrayList<>();
+        List<NodeId> closed = new ArrayList<>();
+        if (!isPersistent() && cluster.drainProtocol().isDraining()) {
+            closing.add(context.id());
+        }
+        for (Member member : context.state().map(ClusterState::members).orElse(List.of())) {
+            NodeId id = member.id();
+            if (connections.hasSentGoodbye(id) && !isPersistent(id).orElse(true)) {
+                (isConnected(id) ? closing : closed).add(id);
+            }
+        }
+        return new Departures(closing, closed);
     }
 
     @Override

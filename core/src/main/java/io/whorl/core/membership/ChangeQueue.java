@@ -186,11 +186,11 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
 
     /**
      * If this node is not a voter any more, drops the queued requests and sends each requester the newest state, which
-     * lists the voters.
+     * lists the voters. A state that is not durable yet may make this node a voter, so the requests wait for it.
      */
     private void redirectIfNotVoter() {
         ClusterState known = currentState.known();
-        if (known != null && !known.voters().contains(self)) {
+        if (known != null && !currentState.isAdopting() && !known.voters().contains(self)) {
             List<QueuedChange> all = List.copyOf(queue.values());
             queue.clear();
             for (QueuedChange entry : all) {
@@ -203,7 +203,7 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
 
     private void proposeBatch() {
         ClusterState known = currentState.known();
-        ClusterStateDraft draft = new ClusterStateDraft(known, context.bugs());
+        ClusterStateDraft draft = new ClusterStateDraft(known, context.bugs(), context.departures());
         List<QueuedChange> included = new ArrayList<>();
         for (QueuedChange entry : List.copyOf(queue.values())) {
             Optional<Failure> objection = ClusterLevelCheck.objection(known, entry.change, context);

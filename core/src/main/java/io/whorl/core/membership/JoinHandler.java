@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * lane.
  *
  * <p>If the joining node has the address of a disconnected member, it replaces that member. Unless the node names the
- * member in {@code replaces}, the replacement must pass the {@link LastCopyCheck}.
+ * member in {@code replaces}, the replacement must pass the {@link LastCopyCheck}. A member that has closed
+ * without a data directory is replaced from any address; the voter that proposes the admission decides that.
  */
 final class JoinHandler {
     private static final Logger LOG = LoggerFactory.getLogger(JoinHandler.class);
@@ -106,6 +107,14 @@ final class JoinHandler {
                             + state.describe(replaces.get())
                             + " that this node should replace responds, so it is not lost: stop that member, or"
                             + " start this node without replaces"));
+            return;
+        }
+        List<NodeId> closing = context.departures().closing();
+        if (!closing.isEmpty()) {
+            context.send(
+                    from,
+                    new ClusterMessage.JoinDeferred("the member " + state.describe(closing.get(0))
+                            + " is closing, and this node will take its place"));
             return;
         }
         // The option may name a member that an earlier node at this address has already replaced. It then says nothing

@@ -46,6 +46,9 @@ public final class Membership {
     /** The timeout of a change that no caller waits for, in attempt timeouts. */
     private static final int OWN_CHANGE_ATTEMPTS = 10;
 
+    /** How long a closing node tries to hand over its vote, in attempt timeouts. */
+    private static final int HANDOVER_ATTEMPTS = 5;
+
     private final MembershipContext context;
     private final KnownClusterState currentState;
     private final Member self;
@@ -63,6 +66,7 @@ public final class Membership {
     /** The members to which the transport maintains connections. */
     private final Set<NodeId> connectedMembers = new TreeSet<>();
 
+    private Optional<VoteHandover> voteHandover = Optional.empty();
     private boolean bootstrapping;
     private boolean started;
     private boolean ended;
@@ -244,6 +248,17 @@ public final class Membership {
         }
     }
 
+    /** Passes this node's vote on, because it is closing for good. Runs the task when that has succeeded or failed. */
+    public void handOverVote(Runnable done) {
+        if (ended || currentState.known() == null) {
+            done.run();
+        } else {
+            voteHandover = Optional.of(
+                    new VoteHandover(context, stateRefresh, queue, self.id(), changes.nextRequestId(), done));
+            voteHandover.get().start(currentState.known(), HANDOVER_ATTEMPTS * attemptTimeoutNanos);
+        }
+    }
+
     private boolean checkMember(Callback<ClusterState> listener) {
         boolean isMember = !ended && currentState.known() != null;
         if (!isMember) {
@@ -367,6 +382,7 @@ public final class Membership {
         queue.onStateKnown(state);
         changes.onStateKnown();
         stateRefresh.onStateKnown();
+        voteHandover.ifPresent(handover -> handover.onStateKnown(state));
         relocation.proposeAddresses(state);
         if (!decidedHere) {
             // Addresses may have changed while this node was down.

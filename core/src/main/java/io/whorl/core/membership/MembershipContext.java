@@ -7,6 +7,7 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.state.Departures;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -62,6 +63,11 @@ public interface MembershipContext {
 
     /** Returns whether another member's data survives a restart; empty if this node has not learned that. */
     Optional<Boolean> isPersistent(NodeId member);
+
+    /** Returns the members that will never return. */
+    default Departures departures() {
+        return Departures.NONE;
+    }
 
     /**
      * Describes why the reachable members may lack data that a member has, or returns empty if they have just reported that

@@ -246,7 +246,7 @@ public final class Node implements Gateway, ShutdownControl {
 
     @Override
     public void drain(Runnable drained) {
-        context.ports().cluster().execute(() -> cluster.drainProtocol().start(drained));
+        context.ports().cluster().execute(() -> cluster.drain(drained));
     }
 
     @Override

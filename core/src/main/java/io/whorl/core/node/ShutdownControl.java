@@ -9,7 +9,8 @@ public interface ShutdownControl {
 
     /**
      * Drains the node before it is {@linkplain #close closed}: peers stop sending requests to it, and it completes the
-     * ones that it has. The host must already reject new callers; requests in flight continue.
+     * ones that it has. The host must already reject new callers; requests in flight continue. A node that stores
+     * its data in memory also hands over its vote.
      *
      * @param drained run on one of the lanes once no peer waits for this node; possibly never, if a peer does not
      *     respond

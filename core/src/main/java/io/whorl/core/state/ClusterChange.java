@@ -178,6 +178,19 @@ public sealed interface ClusterChange {
      */
     record RaiseLevel(int level) implements ClusterChange {}
 
+    /**
+     * Chooses the voters again, without a voter that is closing for good. That voter proposes the change itself, so the change
+     * has no encoding, and older versions accept its result like any other state.
+     *
+     * @param candidates the members that may become voters
+     */
+    record HandOverVote(NodeId voter, List<NodeId> candidates) implements ClusterChange {
+        /** Makes an immutable copy of the list. */
+        public HandOverVote {
+            candidates = List.copyOf(candidates);
+        }
+    }
+
     /** Sets {@link ClusterState#moveBandwidth}. */
     record LimitMoveBandwidth(long bytesPerSecond) implements ClusterChange {}
 }

@@ -31,6 +31,7 @@ import java.util.Optional;
 public final class ClusterStateDraft {
     final ClusterState before;
     final PlantedBugs bugs;
+    final Departures departures;
     final long epoch;
     private final List<NodeId> removed;
     private final MemberChanges memberChanges = new MemberChanges(this);
@@ -47,17 +48,19 @@ public final class ClusterStateDraft {
     Optional<Ring> target;
     RetirementState retirement;
     int level;
+    private List<NodeId> voters;
     private long moveBandwidth;
     private boolean modified;
     private boolean membershipChanged;
 
     /** Creates a draft for the epoch that follows the given state. */
     public ClusterStateDraft(ClusterState before) {
-        this(before, PlantedBugs.NONE);
+        this(before, PlantedBugs.NONE, Departures.NONE);
     }
 
     /** Creates the draft of a proposer, which may have a planted bug. */
-    public ClusterStateDraft(ClusterState before, PlantedBugs bugs) {
+    public ClusterStateDraft(ClusterState before, PlantedBugs bugs, Departures departures) {
+        this.departures = departures;
         this.bugs = bugs;
         Layout layout = before.layout();
         this.before = before;
@@ -76,6 +79,7 @@ public final class ClusterStateDraft {
         this.target = layout.target();
         this.retirement = before.retirement();
         this.level = before.level();
+        this.voters = before.voters();
         this.moveBandwidth = before.moveBandwidth();
     }
 
@@ -116,6 +120,8 @@ public final class ClusterStateDraft {
             verdict = raiseLevel(raise.level());
         } else if (change instanceof ClusterChange.LimitMoveBandwidth limit) {
             verdict = limitMoveBandwidth(limit.bytesPerSecond());
+        } else if (change instanceof ClusterChange.HandOverVote handOver) {
+            verdict = handOverVote(handOver);
         } else {
             verdict = memberChanges.apply(change);
             membershipChanged |= verdict == ClusterChange.APPLIED;
@@ -131,9 +137,9 @@ public final class ClusterStateDraft {
         }
         moveChanges.applyFreeSteps();
         dropLostMembers();
-        List<NodeId> voters = before.voters();
         if (membershipChanged) {
-            voters = VoterSelection.choose(activeMembers(), voters);
+            List<Member> staying = stayingMembers();
+            voters = VoterSelection.choose(staying.isEmpty() ? activeMembers() : staying, voters);
         }
         return new ClusterState(
                 before.id(),
@@ -189,6 +195,26 @@ public final class ClusterStateDraft {
         }
         moveBandwidth = bytesPerSecond;
         return ClusterChange.APPLIED;
+    }
+
+    private ChangeVerdict handOverVote(ClusterChange.HandOverVote handOver) {
+        if (!voters.contains(handOver.voter())) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        List<Member> candidates = stayingMembers().stream()
+                .filter(member -> handOver.candidates().contains(member.id()))
+                .toList();
+        if (candidates.isEmpty()) {
+            return rejected(ClusterChange.RejectionCategory.NOT_POSSIBLE, "all other members are closing or down");
+        }
+        voters = VoterSelection.choose(candidates, voters);
+        return ClusterChange.APPLIED;
+    }
+
+    private List<Member> stayingMembers() {
+        return activeMembers().stream()
+                .filter(member -> !departures.contains(member.id()))
+                .toList();
     }
 
     private void dropLostMembers() {

@@ -67,12 +67,23 @@ final class MemberChanges {
         // If another proposer has removed the replaced member in the meantime, its slots have already been reassigned.
         Optional<Member> replaced = admit.replaced()
                 .flatMap(draft::member)
-                .filter(lost -> lost.status() != Member.MembershipStatus.REMOVED);
+                .filter(lost -> lost.status() != Member.MembershipStatus.REMOVED)
+                .or(() -> closedMemberIn(member.zone()));
         if (replaced.isPresent()) {
-            return remove(replaced.get().id(), Optional.of(id));
+            remove(replaced.get().id(), Optional.of(id));
+        } else {
+            planTarget(latestRing());
         }
-        planTarget(latestRing());
+        // Moves to the new member would wait for any other closed member.
+        draft.departures.closed().forEach(closed -> remove(closed, Optional.empty()));
         return ClusterChange.APPLIED;
+    }
+
+    private Optional<Member> closedMemberIn(String zone) {
+        return draft.activeMembers().stream()
+                .filter(member ->
+                        member.zone().equals(zone) && draft.departures.closed().contains(member.id()))
+                .findFirst();
     }
 
     private Optional<Member> memberAt(Address address) {
