@@ -50,6 +50,7 @@ class SlotMoverTest {
         nodes.forEach(node -> node.contacts(nodes.toArray(new WorldNode[0])));
         nodes.forEach(WorldNode::start);
         world.run(2_000);
+        world.until(() -> nodes.get(0).ready);
         bucket = nodes.get(0).bucket("b", THREE);
         for (int i = 0; i < KEYS; i++) {
             nodes.get(i % count).put(bucket, "k" + i, "v" + i);
