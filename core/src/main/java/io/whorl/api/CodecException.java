@@ -13,15 +13,43 @@ public final class CodecException extends WhorlException {
     /** Null unless a scan has failed. */
     private final String resumeToken;
 
+    private final String bucket;
+    private final transient Object key;
+
     public CodecException(Outcome outcome, String message, Throwable cause) {
         super(outcome, message, cause);
         this.resumeToken = null;
+        this.bucket = null;
+        this.key = null;
     }
 
     /** Creates the exception for an entry of a scan, with the token that continues the scan behind that entry. */
     public CodecException(String message, Throwable cause, String resumeToken) {
         super(Outcome.NOT_APPLIED, message, cause);
         this.resumeToken = Objects.requireNonNull(resumeToken, "resumeToken");
+        this.bucket = null;
+        this.key = null;
+    }
+
+    /** Creates a copy of an exception that also has the bucket and the key. */
+    public CodecException(CodecException failure, String bucket, Object key) {
+        super(failure.outcome(), failure.getMessage(), failure.getCause());
+        this.resumeToken = failure.resumeToken;
+        this.bucket = Objects.requireNonNull(bucket, "bucket");
+        this.key = Objects.requireNonNull(key, "key");
+    }
+
+    /** Returns the name of the bucket, or empty if the failure concerns no particular key. */
+    public Optional<String> bucket() {
+        return Optional.ofNullable(bucket);
+    }
+
+    /**
+     * Returns the key, or its {@code byte[]} if the key itself cannot be decoded. Empty if the failure concerns no particular key,
+     * and after serialization.
+     */
+    public Optional<Object> key() {
+        return Optional.ofNullable(key);
     }
 
     /**

@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.whorl.core.meter.RequestMeters;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +124,12 @@ class MetricsTest {
     }
 
     private static Throwable instance(Class<?> type) throws ReflectiveOperationException {
-        var constructor = type.getConstructors()[0];
+        if (type == CodecException.class) {
+            return new CodecException(Outcome.NOT_APPLIED, "", null);
+        }
+        var constructor = Arrays.stream(type.getConstructors())
+                .min(Comparator.comparingInt(Constructor::getParameterCount))
+                .orElseThrow();
         Object[] arguments = new Object[constructor.getParameterCount()];
         for (int i = 0; i < arguments.length; i++) {
             Class<?> parameter = constructor.getParameterTypes()[i];

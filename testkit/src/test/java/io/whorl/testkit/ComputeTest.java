@@ -148,7 +148,7 @@ class ComputeTest {
         assertThat(stock.computeIfAbsent("twice", key -> 3L)).isEqualTo(2);
         assertThatExceptionOfType(UnresolvedSiblingsException.class)
                 .isThrownBy(() -> stock.compute("twice", left -> Optional.empty()))
-                .withMessageContaining("resolvedBy(...).compute");
+                .withMessageContaining("resolvedBy(Resolver.latest()).compute");
         stock.resolvedBy(Collections::max).compute("twice", left -> Optional.empty());
         assertThat(stock.get("twice")).isEmpty();
     }

@@ -151,7 +151,8 @@ class SubscriptionTest {
                     .awaitCurrent(LIMIT);
             world.sleep(Duration.ofSeconds(6));
 
-            assertThat(skipped).containsExactly("bad: the value codec could not decode a value of 1 bytes");
+            assertThat(skipped)
+                    .containsExactly("bad: the value codec could not decode a value of 1 bytes in bucket 'stock'");
             assertThat(values).containsExactly(Optional.of(1L));
         });
     }

@@ -4,9 +4,11 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.core.version.CounterRestart;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.HybridTimestamp;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +36,27 @@ public record ReadResult(List<Sibling> siblings, DotSet history) {
         }
         boolean newestOnly = options.conflicts() == Conflicts.LAST_WRITE_WINS && siblings.size() > 1;
         return new ReadResult(unexpired(newestOnly ? List.of(siblings.get(0)) : siblings, now), merged.history());
+    }
+
+    /** Returns the siblings, but of several plain puts with the same bytes only the newest. Such puts are no conflict. */
+    public List<Sibling> withoutEqualPuts() {
+        if (siblings.size() < 2) {
+            return siblings;
+        }
+        List<Sibling> kept = new ArrayList<>();
+        for (Sibling sibling : siblings) {
+            if (kept.stream().noneMatch(newer -> areEqualPuts(newer, sibling))) {
+                kept.add(sibling);
+            }
+        }
+        return kept;
+    }
+
+    private static boolean areEqualPuts(Sibling a, Sibling b) {
+        return HybridTimestamp.isOfPlainPut(a.timestamp())
+                && HybridTimestamp.isOfPlainPut(b.timestamp())
+                && !a.isWithheld()
+                && Arrays.equals(a.value(), b.value());
     }
 
     private static List<Sibling> unexpired(List<Sibling> siblings, LongSupplier now) {

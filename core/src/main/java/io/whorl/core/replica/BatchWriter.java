@@ -8,6 +8,7 @@ import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.HybridTimestamp;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
@@ -51,6 +52,7 @@ final class BatchWriter {
                 timestamp = Math.max(timestamp, sibling.timestamp() + 1);
             }
         }
+        timestamp = HybridTimestamp.forValue(timestamp, true);
         WriteBatch batch = new WriteBatch();
         List<ReplicaMessage.KeyedRecord> entries = new ArrayList<>(writes.size());
         List<ByteKey> keys = new ArrayList<>(writes.size());

@@ -8,6 +8,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.HybridTimestamp;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.Optional;
@@ -90,7 +91,8 @@ final class KeyWriter {
         DotSet context = superseded(write, filled);
         Record next = write.isDelete()
                 ? filled.delete(context, dot)
-                : filled.put(context, dot, write.value(), timestampAbove(timestamp, stored, context), write.expiry());
+                : filled.put(
+                        context, dot, write.value(), timestampAbove(write, timestamp, stored, context), write.expiry());
         DotSet seen = store.seen();
         DotSet newSeen = seen.add(dot);
         Record stripped = store.commit(key, stored, next, dot, newSeen);
@@ -119,7 +121,7 @@ final class KeyWriter {
         DotSet seen = store.seen();
         DotSet newSeen = seen.add(dot);
         Record stripped = Record.empty()
-                .put(DotSet.empty(), dot, put.value(), timestampAbove(timestamp, stored, seen), put.expiry());
+                .put(DotSet.empty(), dot, put.value(), timestampAbove(put, timestamp, stored, seen), put.expiry());
         store.commit(key, stored, stripped, dot, newSeen);
         dots.markIssued();
         return new LocalWriteResult(dot, new RecordExcerpt(stripped, newSeen.bases()), newSeen);
@@ -130,7 +132,7 @@ final class KeyWriter {
      * survives. If a put could be older than a value that it replaced, three puts could each be removed in favor of the
      * next.
      */
-    private static long timestampAbove(long timestamp, Record stored, DotSet context) {
+    private static long timestampAbove(Mutation write, long timestamp, Record stored, DotSet context) {
         long newest = timestamp;
         for (int i = 0; i < stored.siblings().size(); i++) {
             Sibling sibling = stored.siblings().get(i);
@@ -138,7 +140,7 @@ final class KeyWriter {
                 newest = sibling.timestamp() + 1;
             }
         }
-        return newest;
+        return HybridTimestamp.forValue(newest, write.replacesAll());
     }
 
     /** Returns the context for the caller's next write: what the caller had read, plus its own write. */

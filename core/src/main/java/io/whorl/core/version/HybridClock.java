@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * that writes to two partitions through the same node may expect the second write to have the later timestamp. It is
  * lock-free because lanes must not wait for each other.
  *
- * <p>If more than 65,536 timestamps are issued in a millisecond, they overflow into the next millisecond, which
- * preserves their order.
+ * <p>Each timestamp begins a new microsecond, so that its write can use any timestamp of that microsecond. If more than a
+ * thousand are issued in a millisecond, they overflow into the next millisecond, which preserves their order.
  */
 public final class HybridClock {
     /** The default limit on how far an observed timestamp may be ahead of the wall clock: one minute. */
@@ -50,11 +50,12 @@ public final class HybridClock {
         long now = HybridTimestamp.ofMicros(wallMicros);
         while (true) {
             long before = latest.get();
-            if (before == Long.MAX_VALUE) {
+            long used = HybridTimestamp.endOfMicrosecond(before);
+            if (used == Long.MAX_VALUE) {
                 throw new IllegalStateException(
                         "the hybrid clock has reached its maximum timestamp; check the wall clock");
             }
-            long next = Math.max(before + 1, now);
+            long next = Math.max(used + 1, now);
             if (latest.compareAndSet(before, next)) {
                 return next;
             }

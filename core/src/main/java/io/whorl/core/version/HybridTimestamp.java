@@ -8,6 +8,9 @@ package io.whorl.core.version;
  * <p>The logical counter starts from a value derived from the microsecond. Of two consecutive writes through different
  * nodes on one machine, the second therefore has the later timestamp. The sign bit stays clear until the year 6429, so
  * timestamps compare as plain longs.
+ *
+ * <p>The last timestamp of each microsecond is reserved for puts without a context. A reader can thus tell two equal puts,
+ * which are no conflict, from the equal results of two updates. See docs/internals/replication.md, "Timestamps".
  */
 public final class HybridTimestamp {
     static final int LOGICAL_BITS = 16;
@@ -48,6 +51,30 @@ public final class HybridTimestamp {
     static long ofMicros(long wallMicros) {
         long clamped = Math.max(0, Math.min(wallMicros, MICROS_PER_MILLI * MAX_WALL_MILLIS));
         return of(clamped / MICROS_PER_MILLI, (int) (clamped % MICROS_PER_MILLI) * LOGICAL_PER_MICROSECOND);
+    }
+
+    /** Returns the last timestamp of the microsecond to which a timestamp belongs. */
+    static long endOfMicrosecond(long timestamp) {
+        int logical = logical(timestamp);
+        int last = logical - logical % LOGICAL_PER_MICROSECOND + LOGICAL_PER_MICROSECOND - 1;
+        return timestamp - logical + Math.min(last, MAX_LOGICAL);
+    }
+
+    /**
+     * Returns the lowest timestamp, from {@code min} on, that a value may have.
+     *
+     * @param isPlainPut true for the value of a put without a context
+     */
+    public static long forValue(long min, boolean isPlainPut) {
+        if (isPlainPut) {
+            return endOfMicrosecond(min);
+        }
+        return isOfPlainPut(min) ? min + 1 : min;
+    }
+
+    /** Returns true if a value with this timestamp was written by a put without a context. Does not apply to counters. */
+    public static boolean isOfPlainPut(long timestamp) {
+        return timestamp == endOfMicrosecond(timestamp);
     }
 
     /** Returns the milliseconds since 1970 UTC. */

@@ -39,4 +39,23 @@ class UpdateChainTest {
     void a_delete_during_a_fold_is_noticed() {
         assertThat(findsLossIn(own, offset, carry)).isTrue();
     }
+
+    private static Sibling valueOf(long incarnation, long timestamp) {
+        return new Sibling(new Dot(new Actor(incarnation, 0, ActorRole.REPLICA), 1), new byte[0], timestamp, 0);
+    }
+
+    /** An older release reserves no timestamps for its puts. */
+    @Test
+    void a_put_with_the_timestamp_of_the_result_is_not_taken_for_the_copy_of_a_touch() {
+        Sibling result = valueOf(1, 100);
+        Sibling put = valueOf(2, 100);
+        Sibling copy = valueOf(3, 100);
+        UpdateChain updates = new UpdateChain(Record.empty(), DotSet.empty(), result);
+        updates.extend(result, List.of(), false, 0);
+
+        updates.onPut(put);
+
+        assertThat(updates.latestOf(List.of(put))).isNull();
+        assertThat(updates.latestOf(List.of(put, copy))).isEqualTo(copy);
+    }
 }

@@ -21,6 +21,7 @@ import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.HybridTimestamp;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.core.version.Sibling;
@@ -154,14 +155,15 @@ class ReplicaTest {
     @Test
     void a_put_is_newer_than_the_values_it_replaces_regardless_of_the_clock() {
         replica.write(bytes("k"), Mutation.put(bytes("v"), 0), 500);
+        long afterFirst = HybridTimestamp.forValue(HybridTimestamp.forValue(500, true) + 1, true);
         LocalWriteResult slow = replica.write(bytes("k"), Mutation.put(bytes("w"), 0), 100);
         assertThat(slow.excerpt().record().siblings())
                 .extracting(Sibling::timestamp)
-                .containsExactly(501L);
+                .containsExactly(afterFirst);
         LocalWriteResult concurrent = replica.write(bytes("k"), Mutation.put(bytes("x"), DotSet.empty(), 0), 100);
         assertThat(concurrent.excerpt().record().siblings())
                 .extracting(Sibling::timestamp)
-                .containsExactly(501L, 100L);
+                .containsExactly(afterFirst, 100L);
     }
 
     @Test

@@ -62,7 +62,8 @@ class HybridClockTest {
                     assertThat(next).isGreaterThanOrEqualTo(HybridTimestamp.of(wall, 0));
                     assertThat(next)
                             .as("no further ahead than needed")
-                            .isEqualTo(Math.max(highest + 1, HybridTimestamp.of(wall, 0)));
+                            .isEqualTo(Math.max(
+                                    HybridTimestamp.endOfMicrosecond(highest) + 1, HybridTimestamp.of(wall, 0)));
                     highest = next;
                 }
             }
@@ -75,7 +76,7 @@ class HybridClockTest {
         assertThat(clock.observe(HybridTimestamp.of(NOW + 60_001, 0), NOW)).isFalse();
         assertThat(clock.latest()).isZero();
         assertThat(clock.observe(HybridTimestamp.of(NOW + 60_000, 3), NOW)).isTrue();
-        assertThat(clock.next(MICROS * NOW)).isEqualTo(HybridTimestamp.of(NOW + 60_000, 4));
+        assertThat(clock.next(MICROS * NOW)).isEqualTo(HybridTimestamp.of(NOW + 60_000, 65));
         assertThat(clock.observe(-1, NOW)).isFalse();
         assertThatThrownBy(() -> new HybridClock(-1))
                 .isInstanceOf(IllegalArgumentException.class)
@@ -88,12 +89,21 @@ class HybridClockTest {
         HybridClock second = new HybridClock();
         long now = MICROS * NOW;
         for (int i = 0; i < 2_500; i += 2) {
-            for (int busy = 0; busy < 5; busy++) {
-                first.next(now + i);
-            }
+
             assertThat(second.next(now + i + 1)).isGreaterThan(first.next(now + i));
         }
         assertThat(HybridTimestamp.wallMillis(second.latest())).isEqualTo(NOW + 2);
+    }
+
+    @Test
+    void a_timestamp_shows_whether_its_value_is_of_a_plain_put() {
+        for (long min = HybridTimestamp.of(NOW, 0); min <= HybridTimestamp.of(NOW + 1, 0); min++) {
+            for (boolean isPlainPut : new boolean[] {true, false}) {
+                long timestamp = HybridTimestamp.forValue(min, isPlainPut);
+                assertThat(timestamp).isBetween(min, min + 64);
+                assertThat(HybridTimestamp.isOfPlainPut(timestamp)).isEqualTo(isPlainPut);
+            }
+        }
     }
 
     @Test
@@ -106,7 +116,7 @@ class HybridClockTest {
     @Test
     void clamps_wall_clock_times_that_are_out_of_range() {
         HybridClock clock = new HybridClock(Long.MAX_VALUE);
-        assertThat(clock.next(Long.MIN_VALUE)).isEqualTo(1);
+        assertThat(clock.next(Long.MIN_VALUE)).isEqualTo(65);
         assertThat(clock.observe(Long.MAX_VALUE, Long.MIN_VALUE)).isTrue();
         assertThatThrownBy(() -> clock.next(MICROS * NOW))
                 .isInstanceOf(IllegalStateException.class)

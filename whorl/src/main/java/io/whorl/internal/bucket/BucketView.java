@@ -2,6 +2,7 @@ package io.whorl.internal.bucket;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.CausalContext;
+import io.whorl.api.CodecException;
 import io.whorl.api.Holder;
 import io.whorl.api.Quorums;
 import io.whorl.api.ReadOptions;
@@ -258,11 +259,11 @@ public record BucketView<K, V>(
     }
 
     /** Returns a write that replaces all current values. */
-    public Mutation put(V value) {
-        return putEncoded(encoding.value(value));
+    public Mutation put(byte[] key, V value) {
+        return putEncoded(encoding.value(key, value));
     }
 
-    /** Like {@link #put(Object)}, for an encoded value. */
+    /** Like {@link #put(byte[], Object)}, for an encoded value. */
     public Mutation putEncoded(byte[] value) {
         return Mutation.put(value, expiry());
     }
@@ -270,7 +271,7 @@ public record BucketView<K, V>(
     /** Returns a write that replaces the values that the context covers. */
     public Mutation put(byte[] key, V value, CausalContext context) {
         DotSet seen = binding(key).dots(context);
-        return new PutMutation(encoding.value(value), seen, !context.isTrusted(), expiry());
+        return new PutMutation(encoding.value(key, value), seen, !context.isTrusted(), expiry());
     }
 
     /** Returns a write of an update's result, on the condition that the key still has the values that were read. */
@@ -315,13 +316,23 @@ public record BucketView<K, V>(
     }
 
     public FetchedValues<V> fetched(byte[] key, ReadResult result) {
-        return new FetchedValues<>(
-                encoding.decode(result.siblings()),
-                binding(key).context(result.history()),
-                lastExpiry(result.siblings()),
-                FetchedValues.expiriesOf(result.siblings()),
-                result.siblings().size() > 1 ? resolver : Optional.empty(),
-                result.siblings());
+        List<Sibling> siblings = conflicting(result);
+        try {
+            return new FetchedValues<>(
+                    encoding.decode(siblings),
+                    binding(key).context(result.history()),
+                    lastExpiry(result.siblings()),
+                    FetchedValues.expiriesOf(siblings),
+                    siblings.size() > 1 ? resolver : Optional.empty(),
+                    siblings);
+        } catch (CodecException e) {
+            throw encoding.withKey(key, e);
+        }
+    }
+
+    /** Returns the siblings that the application sees. The subtotals of a counter all count, even if they are equal. */
+    public List<Sibling> conflicting(ReadResult result) {
+        return definition.options().counters() ? result.siblings() : result.withoutEqualPuts();
     }
 
     private static Optional<Instant> lastExpiry(List<Sibling> siblings) {
@@ -335,7 +346,7 @@ public record BucketView<K, V>(
 
     /** Decodes the siblings and resolves them into one value. */
     public Optional<V> resolve(ReadResult result) {
-        List<Sibling> siblings = result.siblings();
+        List<Sibling> siblings = conflicting(result);
         if (siblings.isEmpty()) {
             return Optional.empty();
         }
@@ -353,13 +364,18 @@ public record BucketView<K, V>(
      * @param call the name of the call, for the message
      * @throws UnresolvedSiblingsException if there are siblings and no resolver
      */
-    public Optional<V> resolveForUpdate(ReadResult seen, String call) {
-        int siblings = seen.siblings().size();
+    public Optional<V> resolveForUpdate(byte[] key, ReadResult seen, String call) {
+        int siblings = conflicting(seen).size();
         if (siblings > 1 && resolver.isEmpty()) {
             throw new UnresolvedSiblingsException(
                     siblings,
                     call + " found " + siblings + " siblings in bucket '" + definition.name()
-                            + "', and picking the latest would lose the others; use resolvedBy(...)." + call + "(...)");
+                            + "', and picking the latest would lose the others; merge them with"
+                            + " bucket.resolvedBy(siblings -> merge(siblings))." + call
+                            + "(key, ...), or keep the latest with" + " bucket.resolvedBy(Resolver.latest())." + call
+                            + "(key, ...). This exception's key() returns the key",
+                    definition.name(),
+                    encoding.keyOrBytes(key));
         }
         return resolve(seen);
     }

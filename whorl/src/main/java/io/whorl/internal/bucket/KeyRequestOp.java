@@ -1,5 +1,6 @@
 package io.whorl.internal.bucket;
 
+import io.whorl.api.CodecException;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Callback;
 import io.whorl.core.request.Gateway;
@@ -28,11 +29,21 @@ public record KeyRequestOp<T, R>(
 
     @Override
     public R await() {
-        return decode.apply(view.requests().await(name, options.timeoutNanos(), this));
+        return decoded(view.requests().await(name, options.timeoutNanos(), this));
     }
 
     @Override
     public void start(OpCompletion<R> completion) {
-        new SingleRequest<>(view.requests(), name, options.timeoutNanos(), this, decode).start(completion);
+        new SingleRequest<>(view.requests(), name, options.timeoutNanos(), this, this::decoded).start(completion);
+    }
+
+    private R decoded(T result) {
+        try {
+            return decode.apply(result);
+        } catch (CodecException e) {
+            throw request instanceof KeyRequest.ReadRequest read
+                    ? view.encoding().withKey(read.key(), e)
+                    : e;
+        }
     }
 }

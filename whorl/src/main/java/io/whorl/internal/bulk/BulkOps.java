@@ -121,9 +121,9 @@ public final class BulkOps<K, V> {
         entries.accept((key, value) -> {
             int index = list.add(key);
             if (index == puts.size()) {
-                puts.add(view.put(value));
+                puts.add(view.put(list.bytes(index), value));
             } else {
-                puts.set(index, view.put(value));
+                puts.set(index, view.put(list.bytes(index), value));
             }
         });
         long valueBytes = puts.stream().mapToLong(put -> put.value().length).sum();
@@ -179,7 +179,7 @@ public final class BulkOps<K, V> {
                 try {
                     view.resolve(result).ifPresent(value -> values.put(key, value));
                 } catch (CodecException e) {
-                    failures.put(key, e);
+                    failures.put(key, view.encoding().withKey(list.bytes(index), e));
                 }
             } else {
                 failures.put(key, (WhorlException) outcomes.apply(index));

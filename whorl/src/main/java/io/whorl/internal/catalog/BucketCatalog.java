@@ -105,7 +105,7 @@ public final class BucketCatalog {
         return new RegistersHandle<>(new RegisterOps<>(
                 requests,
                 definition,
-                new Encoding<>(keys, values, maxValueSize),
+                new Encoding<>(definition.name(), keys, values, maxValueSize),
                 new AtomicLongArray(state.ring().partitions()),
                 requestTimeout.toNanos(),
                 null));
@@ -159,7 +159,7 @@ public final class BucketCatalog {
                 requests,
                 state.id().value(),
                 definition,
-                new Encoding<>(keys, values, maxValueSize),
+                new Encoding<>(definition.name(), keys, values, maxValueSize),
                 Optional.empty(),
                 ReadOptions.defaults(),
                 WriteOptions.defaults(),

@@ -88,7 +88,8 @@ public record FollowedBucket<K, V>(
 
     /** Returns the same bucket with raw keys and values. It refers to none of the application's objects. */
     public FollowedBucket<byte[], byte[]> raw() {
-        Encoding<byte[], byte[]> bytes = new Encoding<>(Codec.bytes(), Codec.bytes(), encoding.maxValueSize());
+        Encoding<byte[], byte[]> bytes =
+                new Encoding<>(definition.name(), Codec.bytes(), Codec.bytes(), encoding.maxValueSize());
         return new FollowedBucket<>(requests, cluster, definition, bytes, reading, null, null);
     }
 

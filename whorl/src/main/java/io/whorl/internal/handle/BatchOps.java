@@ -37,7 +37,7 @@ final class BatchOps<K, V> {
 
     void put(K key, V value) {
         byte[] encoded = view.encoding().key(key);
-        add(encoded, Optional.of(view.encoding().value(value)));
+        add(encoded, Optional.of(view.encoding().value(encoded, value)));
     }
 
     void delete(K key) {

@@ -115,13 +115,17 @@ final class BucketOps<K, V> {
     }
 
     Op<CausalContext> put(K key, V value) {
-        return counted(RequestKind.PUT, () -> write("put", encode(key), view.put(value)));
+        return counted(RequestKind.PUT, () -> {
+            byte[] bytes = encode(key);
+            return write("put", bytes, view.put(bytes, value));
+        });
     }
 
     Op<CausalContext> put(K key, V value, Duration expireAfter) {
-        return counted(
-                RequestKind.PUT,
-                () -> write("put", encode(key), view.expireAfter(expireAfter).put(value)));
+        return counted(RequestKind.PUT, () -> {
+            byte[] bytes = encode(key);
+            return write("put", bytes, view.expireAfter(expireAfter).put(bytes, value));
+        });
     }
 
     Op<CausalContext> put(K key, V value, CausalContext context) {

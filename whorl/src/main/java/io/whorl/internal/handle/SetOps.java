@@ -27,7 +27,7 @@ final class SetOps<K, E> {
     }
 
     Op<Void> add(K key, E element) {
-        return Op.counted(view.requests(), RequestKind.PUT, () -> write("add", key, element, view.put(NOTHING)));
+        return Op.counted(view.requests(), RequestKind.PUT, () -> write("add", key, element, view.putEncoded(NOTHING)));
     }
 
     Op<Void> addAll(K key, Collection<? extends E> elements) {

@@ -135,9 +135,7 @@ record IndexScan<K, V>(IndexQuery<K, V> query, IndexToken position, int limit, R
                 decoded.add(decoder.apply(match));
             } catch (CodecException e) {
                 if (previous == null) {
-                    BucketView<K, V> view = query.view();
-                    throw view.encoding()
-                            .undecodableEntry(view.definition().name(), match.key(), token(match.entry()), e);
+                    throw query.view().encoding().undecodableEntry(match.key(), token(match.entry()), e);
                 }
                 remember(page.matches().subList(0, decoded.size()));
                 return Optional.of(token(previous.entry()));

@@ -38,9 +38,6 @@ public final class JobLock {
     /** Keeps sums of nanoseconds from overflowing. */
     private static final Duration MAX_DURATION = Duration.ofDays(36_500);
 
-    private static final Encoding<String, JobLease> LEASES =
-            new Encoding<>(Codec.utf8(), JobLease.codec(), JobLease.MAX_BYTES);
-
     private final RegisterOps<String, JobLease> ops;
     private final RequestDispatcher requests;
     private final LocalLocks locks;
@@ -86,8 +83,10 @@ public final class JobLock {
 
     JobLock(RegisterOps<String, ?> bucket, LocalLocks locks, String key) {
         this.requests = bucket.requests();
+        Encoding<String, JobLease> leases =
+                new Encoding<>(bucket.bucket().name(), Codec.utf8(), JobLease.codec(), JobLease.MAX_BYTES);
         this.ops = new RegisterOps<>(
-                requests, bucket.bucket(), LEASES, bucket.highestVersions(), bucket.timeoutNanos(), null);
+                requests, bucket.bucket(), leases, bucket.highestVersions(), bucket.timeoutNanos(), null);
         this.locks = locks;
         this.key = key;
         this.id = newOwnerId();

@@ -22,8 +22,6 @@ import java.util.stream.Stream;
 
 /** Reads the registers of a bucket together with their expiry, for backups and the command line. */
 public final class RawRegisters implements DispatcherOwner {
-    /** Checks the size of a key that a user has given. */
-    private static final Encoding<byte[], byte[]> KEYS = new Encoding<>(Codec.bytes(), Codec.bytes(), 0);
 
     private final RegisterOps<?, ?> ops;
 
@@ -75,7 +73,9 @@ public final class RawRegisters implements DispatcherOwner {
 
     /** Reads one register. Returns empty if it has no value. */
     public Optional<ScannedRegister> read(byte[] key) {
-        RegisterOperation get = RegisterOps.encodedReadRequest(KEYS.key(key));
+        // Checks the size of the key, which a user has given.
+        byte[] checked = new Encoding<>(ops.bucket().name(), Codec.bytes(), Codec.bytes(), 0).key(key);
+        RegisterOperation get = RegisterOps.encodedReadRequest(checked);
         return toRegister(
                 key,
                 Op.counted(ops.requests(), RequestKind.GET, () -> ops.prepare(get))

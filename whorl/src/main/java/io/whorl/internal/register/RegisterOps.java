@@ -277,7 +277,7 @@ public record RegisterOps<K, V>(
     public RegisterOperation changeRequest(RegisterOperationType type, K key, long version, V value) {
         byte[] bytes = encoding.key(key);
         boolean isPut = type == RegisterOperationType.PUT_IF_ABSENT;
-        byte[] encoded = type == RegisterOperationType.REMOVE ? null : encoding.value(value);
+        byte[] encoded = type == RegisterOperationType.REMOVE ? null : encoding.value(bytes, value);
         long timeToLive = switch (type) {
             case PUT_IF_ABSENT -> timeToLiveMillis;
             case REPLACE -> keepsExpiry ? RegisterAttributes.KEEP_EXPIRY : timeToLiveMillis;
@@ -366,22 +366,24 @@ public record RegisterOps<K, V>(
         observe(request, result);
         return result.value() == null
                 ? Optional.empty()
-                : Optional.of(new Held<>(decode(result.value()), result.version()));
+                : Optional.of(new Held<>(decode(request.key(), result.value()), result.version()));
     }
 
     /** Decodes a register's value. If the codec rejects the value of a lock, the failure says so. */
-    public V decode(byte[] value) {
+    public V decode(byte[] key, byte[] value) {
         try {
             return encoding.decode(value);
         } catch (CodecException e) {
             if (!LockMarker.isIn(value)) {
-                throw e;
+                throw encoding.withKey(key, e);
             }
-            throw new CodecException(
-                    e.outcome(),
-                    "a key of bucket '" + bucket().name()
-                            + "' is a lock, which cannot be read as a register: keep locks in a bucket of their own",
-                    e.getCause());
+            throw encoding.withKey(
+                    key,
+                    new CodecException(
+                            e.outcome(),
+                            "a key of bucket '" + bucket().name()
+                                    + "' is a lock, which cannot be read as a register: keep locks in a bucket of their own",
+                            e.getCause()));
         }
     }
 

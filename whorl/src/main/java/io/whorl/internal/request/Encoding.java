@@ -21,10 +21,11 @@ import java.util.Objects;
  * a codec receives only copies. The built-in text and number codecs are exempt, since they allocate a new array each
  * time and retain none.
  *
+ * @param bucket the name of the bucket, for exceptions
  * @param holdsSets whether a key is that of a set together with an element. Messages then speak of those, because the
  *     caller has used no composite key
  */
-public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, boolean holdsSets) {
+public record Encoding<K, V>(String bucket, Codec<K> keys, Codec<V> values, int maxValueSize, boolean holdsSets) {
     /** The maximum size of a key, in bytes. */
     public static final int MAX_KEY_SIZE = 64 << 10;
 
@@ -38,13 +39,13 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, b
     }
 
     /** Creates the encoding of a handle that is not one of sets. */
-    public Encoding(Codec<K> keys, Codec<V> values, int maxValueSize) {
-        this(keys, values, maxValueSize, false);
+    public Encoding(String bucket, Codec<K> keys, Codec<V> values, int maxValueSize) {
+        this(bucket, keys, values, maxValueSize, false);
     }
 
     /** Returns the same encoding for a handle of sets. */
     public Encoding<K, V> ofSets() {
-        return new Encoding<>(keys, values, maxValueSize, true);
+        return new Encoding<>(bucket, keys, values, maxValueSize, true);
     }
 
     /** Returns what the caller knows a stored key as: "key" or "element". */
@@ -67,7 +68,7 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, b
     }
 
     public byte[] key(K key) {
-        byte[] bytes = encode(keys, Objects.requireNonNull(key, "key"), keyRole());
+        byte[] bytes = encodeKey(key, keyRole());
         if (bytes.length == 0) {
             throw new IllegalArgumentException("the key has no bytes; a key has 1 to " + MAX_KEY_SIZE);
         }
@@ -89,6 +90,23 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, b
         return defensiveCopy(keys, bytes);
     }
 
+    private byte[] encodeKey(K key, String role) {
+        try {
+            return encode(keys, Objects.requireNonNull(key, "key"), role);
+        } catch (CodecException e) {
+            throw new CodecException(e, bucket, key);
+        }
+    }
+
+    /** Encodes the value of an encoded key. */
+    public byte[] value(byte[] key, V value) {
+        try {
+            return value(value);
+        } catch (CodecException e) {
+            throw withKey(key, e);
+        }
+    }
+
     public byte[] value(V value) {
         byte[] bytes = encode(values, Objects.requireNonNull(value, "value"), "value");
         if (bytes.length > maxValueSize) {
@@ -107,7 +125,7 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, b
 
     /** Encodes a key prefix, which unlike a key may be empty. */
     public byte[] prefix(K keyPrefix) {
-        return defensiveCopy(keys, encode(keys, Objects.requireNonNull(keyPrefix, "key"), "key"));
+        return defensiveCopy(keys, encodeKey(keyPrefix, "key"));
     }
 
     /** Decodes a stored key. */
@@ -116,19 +134,34 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, b
         try {
             key = keys.decode(defensiveCopy(keys, bytes));
         } catch (Exception e) {
-            throw new CodecException(
-                    Outcome.NOT_APPLIED,
-                    "the " + keyRole() + " codec could not decode " + (holdsSets ? "an element" : "a key") + " of "
-                            + bytes.length + " bytes",
-                    e);
+            String problem =
+                    "could not decode " + (holdsSets ? "an element" : "a key") + " of " + bytes.length + " bytes";
+            throw new CodecException(failure(keyRole(), problem, e), bucket, bytes.clone());
         }
         if (key == null) {
             throw new CodecException(
-                    Outcome.NOT_APPLIED,
-                    "the " + keyRole() + " codec decoded " + bytes.length + " bytes as null",
-                    null);
+                    failure(keyRole(), "decoded " + bytes.length + " bytes as null", null), bucket, bytes.clone());
         }
         return key;
+    }
+
+    /** Returns a key for an exception: decoded if that is possible, and otherwise as bytes. */
+    public Object keyOrBytes(byte[] bytes) {
+        try {
+            return decodeKey(bytes);
+        } catch (CodecException e) {
+            return bytes.clone();
+        }
+    }
+
+    /** Adds the bucket and an encoded key to a failure. One that has a key comes from a nested call, and stays as it is. */
+    public CodecException withKey(byte[] key, CodecException failure) {
+        return failure.key().isPresent() ? failure : new CodecException(failure, bucket, keyOrBytes(key));
+    }
+
+    private CodecException failure(String role, String problem, Exception cause) {
+        return new CodecException(
+                Outcome.NOT_APPLIED, "the " + role + " codec " + problem + " in bucket '" + bucket + "'", cause);
     }
 
     /** Decodes the values of siblings, in the same order. */
@@ -149,12 +182,10 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, b
         try {
             value = values.decode(defensiveCopy(values, bytes));
         } catch (Exception e) {
-            throw new CodecException(
-                    Outcome.NOT_APPLIED, "the value codec could not decode a value of " + bytes.length + " bytes", e);
+            throw failure("value", "could not decode a value of " + bytes.length + " bytes", e);
         }
         if (value == null) {
-            throw new CodecException(
-                    Outcome.NOT_APPLIED, "the value codec decoded " + bytes.length + " bytes as null", null);
+            throw failure("value", "decoded " + bytes.length + " bytes as null", null);
         }
         return value;
     }
@@ -165,30 +196,19 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, b
      * @param token continues the scan behind the entry
      * @param failure what decoding the entry has thrown
      */
-    public CodecException undecodableEntry(String bucket, byte[] key, String token, CodecException failure) {
-        if (holdsSets) {
-            return new CodecException(
-                    "listing a set of bucket '" + bucket + "' stopped at " + describeKey(key) + ": "
-                            + failure.getMessage() + ". Open the sets with the codecs that wrote them",
-                    failure.getCause(),
-                    token);
-        }
-        return new CodecException(
-                "the scan of bucket '" + bucket + "' stopped at key " + describeKey(key) + ": " + failure.getMessage()
+    public CodecException undecodableEntry(byte[] key, String token, CodecException failure) {
+        String message = holdsSets
+                ? "listing a set of bucket '" + bucket + "' stopped at " + describeKey(key) + ": "
+                        + failure.getMessage() + ". Open the sets with the codecs that wrote them"
+                : "the scan of bucket '" + bucket + "' stopped at key " + describeKey(key) + ": " + failure.getMessage()
                         + ". To skip this key, pass this exception's resumeToken() to Scan.after"
-                        + (token.length() <= MAX_QUOTED_CHARS ? ": " + token : ""),
-                failure.getCause(),
-                token);
+                        + (token.length() <= MAX_QUOTED_CHARS ? ": " + token : "");
+        return withKey(key, new CodecException(message, failure.getCause(), token));
     }
 
     /** Returns a key as text for a message, in hexadecimal if it is binary or cannot be decoded. */
     private String describeKey(byte[] bytes) {
-        Object key;
-        try {
-            key = decodeKey(bytes);
-        } catch (CodecException e) {
-            key = bytes;
-        }
+        Object key = keyOrBytes(bytes);
         String text = key instanceof CompositeKey<?, ?> parts
                 ? "(" + describePart(parts.partition()) + ", "
                         + parts.sort().map(Encoding::describePart).orElse("") + ")"
@@ -200,16 +220,15 @@ public record Encoding<K, V>(Codec<K> keys, Codec<V> values, int maxValueSize, b
         return part instanceof byte[] bytes ? "0x" + HexFormat.of().formatHex(bytes) : "'" + part + "'";
     }
 
-    private static <T> byte[] encode(Codec<T> codec, T value, String role) {
+    private <T> byte[] encode(Codec<T> codec, T value, String role) {
         byte[] bytes;
         try {
             bytes = codec.encode(value);
         } catch (Exception e) {
-            throw new CodecException(Outcome.NOT_APPLIED, "the " + role + " codec could not encode the " + role, e);
+            throw failure(role, "could not encode the " + role, e);
         }
         if (bytes == null) {
-            throw new CodecException(
-                    Outcome.NOT_APPLIED, "the " + role + " codec encoded the " + role + " as null", null);
+            throw failure(role, "encoded the " + role + " as null", null);
         }
         return bytes;
     }

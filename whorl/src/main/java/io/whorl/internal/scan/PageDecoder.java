@@ -41,8 +41,7 @@ record PageDecoder<K, E, V>(ScanSource<K, E, V> source, boolean descending) {
                 decoded.add(decoder.apply(entry));
             } catch (CodecException e) {
                 if (previous == null) {
-                    throw source.encoding()
-                            .undecodableEntry(source.bucket().name(), source.key(entry), tokenBehind(entry), e);
+                    throw source.encoding().undecodableEntry(source.key(entry), tokenBehind(entry), e);
                 }
                 return Optional.of(tokenBehind(previous));
             }

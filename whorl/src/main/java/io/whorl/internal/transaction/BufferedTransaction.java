@@ -1,6 +1,5 @@
 package io.whorl.internal.transaction;
 
-import io.whorl.api.CodecException;
 import io.whorl.api.Registers;
 import io.whorl.api.Transaction;
 import io.whorl.core.transaction.RegisterAddress;
@@ -81,7 +80,7 @@ final class BufferedTransaction implements Transaction {
         addresses.forEach((key, address) -> {
             byte[] value = used.get(address).value();
             if (value != null) {
-                values.put(key, decode(ops, value));
+                values.put(key, ops.decode(address.key().bytes(), value));
             }
         });
         return Collections.unmodifiableMap(values);
@@ -105,20 +104,11 @@ final class BufferedTransaction implements Transaction {
         return isStale;
     }
 
-    /** Names the bucket, because the caller of {@code transact} may use several. */
-    private static <V> V decode(RegisterOps<?, V> ops, byte[] value) {
-        try {
-            return ops.decode(value);
-        } catch (CodecException e) {
-            throw new CodecException(
-                    e.outcome(), "transact, bucket '" + ops.bucket().name() + "': " + e.getMessage(), e.getCause());
-        }
-    }
-
     @Override
     public <K, V> void put(Registers<K, V> registers, K key, V value) {
         RegisterOps<K, V> ops = open(registers);
-        write(ops, ops.encoding().key(key), ops.encoding().value(value));
+        byte[] bytes = ops.encoding().key(key);
+        write(ops, bytes, ops.encoding().value(bytes, value));
     }
 
     @Override

@@ -63,7 +63,7 @@ public final class TransactionGate {
                     RegisterOps<byte[], byte[]> ops = new RegisterOps<>(
                             requests,
                             bucket,
-                            new Encoding<>(Codec.bytes(), Codec.bytes(), 0),
+                            new Encoding<>(bucket.name(), Codec.bytes(), Codec.bytes(), 0),
                             new AtomicLongArray(other.partitions()),
                             other.timeoutNanos(),
                             null);

@@ -174,7 +174,7 @@ public final class CombinedCompute<V> implements KeyUpdate<Void> {
 
         @Override
         Optional<Mutation> writeAfter(ReadResult result) {
-            Optional<V> stored = view.resolveForUpdate(result, name());
+            Optional<V> stored = view.resolveForUpdate(key(), result, name());
             lastWriter = CombinedCompute.this;
             Optional<V> value = applyAll(followers, function.apply(stored));
             if (value == stored) {

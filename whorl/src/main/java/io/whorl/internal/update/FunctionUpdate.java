@@ -75,7 +75,7 @@ public final class FunctionUpdate<V, R> extends ReadModifyWrite<R> {
     /** @throws io.whorl.api.UnresolvedSiblingsException if there are siblings and no resolver */
     @Override
     Optional<Mutation> writeAfter(ReadResult result) {
-        Optional<V> current = view.resolveForUpdate(result, name());
+        Optional<V> current = view.resolveForUpdate(key(), result, name());
         value = function.apply(current);
         if (value.isEmpty()) {
             return current.map(deleted -> view.deleteIfUnchanged(result));

@@ -1,5 +1,6 @@
 package io.whorl.internal.update;
 
+import io.whorl.api.CodecException;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
 import io.whorl.api.Quorums;
@@ -50,6 +51,10 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
         this.key = key;
         this.name = name;
         this.retryPolicy = new UpdateRetryPolicy(view.requests().platform(), view.writeNanos());
+    }
+
+    final byte[] key() {
+        return key;
     }
 
     /** Returns the write that follows from what was read, or empty if the call is complete without one. */
@@ -190,7 +195,7 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
 
     /** @throws ReplicasFailedException if the key had changed, and there is no time for another attempt */
     private UpdateStep<R> afterRead(ReadResult seen) {
-        if (seen.siblings().size() < 2) {
+        if (view.conflicting(seen).size() < 2) {
             retryPolicy.onNoSiblings();
         } else if (failsOnSiblings()) {
             long writtenAt = HybridTimestamp.wallMillis(seen.siblings().get(0).timestamp());
@@ -202,7 +207,12 @@ abstract class ReadModifyWrite<R> implements KeyUpdate<R> {
             }
         }
         long calledAt = view.requests().platform().nanoTime();
-        Optional<Mutation> write = turn.callFunction(() -> writeAfter(seen));
+        Optional<Mutation> write;
+        try {
+            write = turn.callFunction(() -> writeAfter(seen));
+        } catch (CodecException e) {
+            throw view.encoding().withKey(key, e);
+        }
         retryPolicy.onFunctionReturned(calledAt);
         if (write.isEmpty()) {
             return complete();

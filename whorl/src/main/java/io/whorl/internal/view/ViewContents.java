@@ -119,7 +119,7 @@ final class ViewContents<K, V> {
             return entry.value;
         }
         long now = clock.clusterMillis();
-        return now < entry.deadline ? entry.value : resolve(FeedClock.unexpired(entry.siblings, now));
+        return now < entry.deadline ? entry.value : resolve(entry.key, FeedClock.unexpired(entry.siblings, now));
     }
 
     boolean hasExpiredEntries() {
@@ -174,7 +174,7 @@ final class ViewContents<K, V> {
             replace(old, live, listings[partition], false);
             return;
         }
-        V value = resolve(live);
+        V value = resolve(key, live);
         if (value != null) {
             long keySize = keySizes.estimate(key, keyBytes.length);
             put(
@@ -190,7 +190,7 @@ final class ViewContents<K, V> {
             remove(old, expired);
             return;
         }
-        V value = resolve(live);
+        V value = resolve(old.key, live);
         if (value == null) {
             leaveOut(old, old.with(old.value, old.valueBytes, live), listing);
         } else {
@@ -207,14 +207,17 @@ final class ViewContents<K, V> {
     }
 
     /** Returns null if there are no siblings, or if they cannot be decoded or resolved. */
-    private V resolve(List<Sibling> live) {
+    private V resolve(K key, List<Sibling> live) {
         if (live.isEmpty()) {
             return null;
         }
         try {
             return bucket.resolve().apply(new ReadResult(live, DotSet.empty())).orElse(null);
         } catch (Throwable e) {
-            onDecodeFailure(e);
+            onDecodeFailure(
+                    e instanceof CodecException codec
+                            ? new CodecException(codec, bucket.definition().name(), key)
+                            : e);
             return null;
         }
     }

@@ -89,7 +89,7 @@ class LockAcquisitionTest {
                 .state()
                 .buckets()
                 .get(0);
-        Encoding<String, LockOwnership> encoding = new Encoding<>(Codec.utf8(), LockOwnership.codec(), 1_000);
+        Encoding<String, LockOwnership> encoding = new Encoding<>("locks", Codec.utf8(), LockOwnership.codec(), 1_000);
         return new LocksHandle(
                 new RegisterOps<>(requests, bucket, encoding, new AtomicLongArray(1), HOUR.toNanos(), null),
                 new LocalLocks(Platform.system()));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the listings of a view, which a cluster causes only after long absences or lost writes. */
 class ViewContentsTest {
-    private final Encoding<String, String> encoding = new Encoding<>(Codec.utf8(), Codec.utf8(), 100);
+    private final Encoding<String, String> encoding = new Encoding<>("values", Codec.utf8(), Codec.utf8(), 100);
     private final List<String> differences = new ArrayList<>();
     private final ViewContents<String, String> contents = new ViewContents<>(
             Platform.system(),

@@ -23,6 +23,7 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.HybridTimestamp;
 import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.List;
@@ -150,7 +151,8 @@ final class FallbackPut implements LocalWrite {
             replication.reject(RequestFailures.tooLarge(bytes, shard.maxRecordBytes()));
             return;
         }
-        long timestamp = shard.nextTimestamp(shard.timestamps().highestReturned());
+        long timestamp = HybridTimestamp.forValue(
+                shard.nextTimestamp(shard.timestamps().highestReturned()), write.replacesAll());
         // The check follows the timestamp, which is thus from before the deadline even if this process is paused.
         if (params.isTooLate(shard)) {
             replication.reject(RequestFailures.tooLate(SUBJECT));

@@ -55,9 +55,9 @@ class UpdateAndPutTest extends KeyRaceFixture {
 
     @ParameterizedTest
     @CsvSource({"1, false", "2, false", "1, true", "2, true"})
-    void a_put_with_the_same_timestamp_is_not_taken_for_the_result(int coordinator, boolean expires) {
+    void a_put_of_the_same_microsecond_is_not_taken_for_the_result(int coordinator, boolean expires) {
         startEmpty(expires ? BucketOptions.builder().expireAfter(Duration.ofDays(1)) : BucketOptions.builder());
-        // Both writes get the timestamp that follows that of the value from this clock.
+        // Both writes get the microsecond that follows that of the value from this clock.
         WorldNode ahead = replicas.get(3 - coordinator);
         ahead.clockOffset = Duration.ofHours(1).toMillis();
         world.run(3_000);
@@ -256,7 +256,7 @@ class UpdateAndPutTest extends KeyRaceFixture {
 
         release(List.of(updateThatMisses(() -> second.write(bucket, KEY, PUT, 1))));
 
-        assertValues("book+pen", "lamp");
+        assertValues("lamp", "book+pen");
     }
 
     @Test

@@ -132,6 +132,7 @@ class UpdateHandoverTest extends KeyRaceFixture {
         world.holds = message -> message.to() == third && (isWrite(message) || message.is(RepairMessage.class));
         assertThat(await(update(second, "book+pen", old)).failure).isNull();
         startFirstBehind();
+        world.run(1_500);
         world.delays = message -> message.from() == third ? 10 * TestWorld.MILLISECOND : 0;
 
         assertThat(await(update("book+ink", old)).result.conflict()).isPresent();
