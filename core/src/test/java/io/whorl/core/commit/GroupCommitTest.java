@@ -15,6 +15,7 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
@@ -58,6 +59,14 @@ class GroupCommitTest {
         assertThat(events).containsExactly("1", "2", "3");
         assertThat(values(replica, "k")).as("the third saw the first").containsExactly("3");
         assertThat(values(other, "k")).containsExactly("2");
+    }
+
+    @Test
+    void stores_the_changes_that_a_step_stages_in_a_batch_of_its_own() {
+        commits.execute(step("own", () -> commits.stage(new WriteBatch().put(Space.HINTS, bytes("k"), bytes("v")))));
+        run();
+
+        assertThat(storage.get(Space.HINTS, bytes("k"))).isEqualTo(bytes("v"));
     }
 
     @Test

@@ -1,14 +1,21 @@
 package io.whorl.core.commit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.core.spi.Lane;
 import io.whorl.core.testing.TestStorage;
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.Dot;
+import io.whorl.core.version.DotSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SyncSchedulerTest {
     private static final long INTERVAL = 100;
@@ -59,6 +66,83 @@ class SyncSchedulerTest {
         scheduler.afterSync(() -> done.add("synced"));
         lane.run();
         assertThat(done).containsExactly("synced");
+    }
+
+    @Test
+    void a_write_during_a_sync_becomes_durable_with_the_next_interval() {
+        WrittenReplica replica = new WrittenReplica();
+        storage.holdsSyncs = true;
+        DotSet first = replica.write();
+        lane.fire();
+        DotSet second = replica.write();
+        assertThat(replica.durable).isEqualTo(DotSet.empty());
+
+        finishSync();
+        assertThat(replica.durable).isEqualTo(first);
+
+        lane.fire();
+        finishSync();
+        assertThat(replica.durable).isEqualTo(second);
+    }
+
+    @ParameterizedTest(name = "deferred: {0}")
+    @ValueSource(booleans = {false, true})
+    void a_waiter_that_arrives_during_a_sync_waits_for_the_next(boolean isDeferred) {
+        List<String> done = new ArrayList<>();
+        storage.holdsSyncs = true;
+        scheduler.afterSync(() -> done.add("first"));
+        lane.run();
+        if (isDeferred) {
+            scheduler.afterDeferredSync(() -> done.add("second"));
+            lane.fire();
+        } else {
+            scheduler.afterSync(() -> done.add("second"));
+        }
+
+        finishSync();
+        assertThat(done).containsExactly("first");
+
+        finishSync();
+        assertThat(done).containsExactly("first", "second");
+    }
+
+    @Test
+    void a_failed_sync_makes_nothing_durable() {
+        WrittenReplica replica = new WrittenReplica();
+        storage.holdsSyncs = true;
+        replica.write();
+        lane.fire();
+
+        storage.failSyncs();
+
+        assertThatThrownBy(lane::run).hasMessageContaining("the disk is gone");
+        assertThat(replica.durable).isEqualTo(DotSet.empty());
+    }
+
+    private void finishSync() {
+        storage.finishSyncs();
+        lane.run();
+    }
+
+    private final class WrittenReplica implements SyncScheduler.Participant {
+        private DotSet seen = DotSet.empty();
+        private DotSet durable = DotSet.empty();
+
+        DotSet write() {
+            seen = seen.join(DotSet.of(new Dot(new Actor(1, 0, ActorRole.REPLICA), seen.size() + 1)));
+            scheduler.markDirty(this);
+            return seen;
+        }
+
+        @Override
+        public DotSet syncing() {
+            return seen;
+        }
+
+        @Override
+        public void markDurable(DotSet synced) {
+            durable = synced;
+        }
     }
 
     private SyncScheduler newScheduler() {

@@ -47,7 +47,7 @@ class HintStoreTest {
     private final HintFixtures node = new HintFixtures();
 
     @Test
-    void the_counter_of_fallback_writes_is_forgotten_only_with_its_bucket() {
+    void hints_and_the_counter_of_fallback_writes_are_forgotten_only_with_their_bucket() {
         TestWorld world = new TestWorld(1);
         WorldNode member = world.cluster(1).get(0);
         BucketDefinition bucket = member.bucket("b", BucketOptions.defaults());
@@ -58,11 +58,24 @@ class HintStoreTest {
 
         node.hints.removeDropped(member.node.state().orElseThrow());
         node.hints.requirePossible(replica, issued);
+        assertThat(node.hints.hasHints(replica)).isTrue();
 
         member.change(new ClusterChange.DropBucket(bucket.number()));
         world.run(1_000);
         node.hints.removeDropped(member.node.state().orElseThrow());
         assertThatThrownBy(() -> node.hints.requirePossible(replica, issued)).hasMessageContaining("has made only 0");
+        assertThat(node.hints.hasHints(replica)).isFalse();
+    }
+
+    @Test
+    void a_hint_keeps_its_author_from_being_retired() {
+        node.storeHint(A, "k", 1, "one");
+        long author = dot(1).actor().incarnation();
+
+        assertThat(node.hints.mayContainDotsOf(incarnation -> incarnation == author))
+                .isTrue();
+        assertThat(node.hints.mayContainDotsOf(incarnation -> incarnation != author))
+                .isFalse();
     }
 
     @Test

@@ -79,6 +79,31 @@ class LastCopyCheckTest {
     }
 
     @Test
+    void a_damaged_member_does_not_give_up_a_last_replica() {
+        start(3, SINGLE);
+
+        assertThat(LastCopyCheck.objectionToSelfReplacement(
+                                state(), nodes.get(2).id(), node -> true)
+                        .orElseThrow())
+                .asString()
+                .contains("last replica");
+    }
+
+    @Test
+    void a_damaged_member_replaces_itself_only_while_the_other_voters_are_a_majority() {
+        start(3, BucketOptions.defaults());
+        NodeId member = nodes.get(2).id();
+        NodeId silent = nodes.get(1).id();
+
+        assertThat(LastCopyCheck.objectionToSelfReplacement(state(), member, node -> true))
+                .isEmpty();
+        assertThat(LastCopyCheck.objectionToSelfReplacement(state(), member, node -> !node.equals(silent))
+                        .orElseThrow())
+                .asString()
+                .contains("majority of the voters");
+    }
+
+    @Test
     void a_bounded_bucket_does_not_keep_a_member_for_its_last_writes() {
         start(3, WRITTEN_ONCE.toBuilder().maxBytes(8 << 20).build());
         NodeId member = nodes.get(2).id();

@@ -1,6 +1,7 @@
 package io.whorl.core.register;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
@@ -9,6 +10,9 @@ import io.whorl.core.message.RegisterMessage.RegisterReplicaStatus;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.testing.WorldNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -222,5 +226,35 @@ class RegisterReplicaTest {
 
         assertThat(List.of(first.more(), second.more())).containsExactly(true, false);
         assertThat(first.listed().size() + second.listed().size()).isEqualTo(registers);
+    }
+
+    @Test
+    void a_read_returns_the_stored_record_and_stores_its_term() {
+        store(value(1, 1));
+
+        RegisterReplicaResponse read =
+                replica.handle(request(RegisterReplicaAction.READ, term(2), 0, KEY, RecordDigests.of(value(1, 2))));
+        RegisterReplicaResponse plain = replica.handle(request(RegisterReplicaAction.READ, Term.NONE, 0, KEY, null));
+
+        assertThat(read.record().version()).isEqualTo(1);
+        assertThat(plain.record()).usingRecursiveComparison().isEqualTo(value(1, 1));
+        assertThat(plain.promised()).isEqualTo(term(2));
+    }
+
+    @Test
+    void stores_a_record_that_leaves_the_promise_unchanged() {
+        replica.handle(request(RegisterReplicaAction.STORE, term(1), 0, new byte[] {2}, value(1, 2)));
+
+        store(value(1, 1));
+
+        assertStored(value(1, 1));
+    }
+
+    @Test
+    void registers_without_their_promise_are_not_taken_for_a_new_replica() {
+        store(value(1, 1));
+        context.storage().apply(new WriteBatch().delete(Space.META, ReplicaKeys.promise(ID)));
+
+        assertThatThrownBy(this::reopen).hasMessageContaining("promise record is missing");
     }
 }
