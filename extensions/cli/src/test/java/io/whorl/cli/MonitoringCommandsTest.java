@@ -106,8 +106,9 @@ class MonitoringCommandsTest {
                 .containsPattern("iB of about .*iB moved \\(\\d+%\\), .*iB/s, .* left\n");
         assertThat(whorl.out("status", "--json").lines())
                 .hasSize(3)
-                .allMatch(line -> line.contains(
-                        "\"moveBandwidth\":1048576,\"clusterLevel\":8,\"supportedLevel\":9,\"progress\":{"));
+                .allMatch(
+                        line -> line.contains(
+                                "\"moveBandwidth\":1048576,\"clusterLevel\":8,\"supportedLevel\":9,\"membershipProblems\":[],\"progress\":{"));
         Printed waiting = runUntilReported("{\"progress\":{\"slotsLeft\":", "wait", "--timeout", "500ms", "--json");
         assertThat(waiting.out()).isEmpty();
 
