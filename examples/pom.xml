@@ -34,6 +34,7 @@
     <module>orderbook</module>
     <module>devices</module>
     <module>flags</module>
+    <module>service</module>
     <module>quickstart</module>
     <module>spring-boot</module>
     <module>spring-boot-3</module>

@@ -1,0 +1,119 @@
+package io.whorl.examples.service;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.whorl.Whorl;
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.api.Conflicts;
+import io.whorl.api.RequestTimedOutException;
+import io.whorl.api.ValueTooLargeException;
+import io.whorl.api.WhorlException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+/** Serves {@code GET} and {@code PUT} of {@code /notes/KEY}, and the readiness probe {@code /ready}. */
+final class NoteService {
+    private static final String NOTES = "/notes/";
+    private static final int THREADS = 16;
+    private static final int HTTP_DRAIN_SECONDS = 1;
+    private static final Duration READINESS_TIMEOUT = Duration.ofMinutes(2);
+
+    /** The platform's grace period must exceed this by the ten seconds that {@code close()} may take. */
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(15);
+
+    private final Whorl node;
+    private final Bucket<String, byte[]> notes;
+    private final HttpServer server;
+    private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+    private volatile boolean ready;
+
+    /** Starts the HTTP server. The service owns the node from now on. */
+    NoteService(Whorl node, InetSocketAddress address) throws IOException {
+        this.node = node;
+        node.defineBucket(
+                "notes",
+                BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
+        this.notes = node.bucket("notes", Codec.utf8(), Codec.bytes());
+        this.server = HttpServer.create(address, 0);
+        server.createContext("/ready", exchange -> respond(exchange, ready ? 200 : 503, ""));
+        server.createContext(NOTES, this::serveNote);
+        server.setExecutor(threads);
+        server.start();
+    }
+
+    int port() {
+        return server.getAddress().getPort();
+    }
+
+    /** Lets the probe succeed once the platform may stop another instance. A lost member must not prevent that for ever. */
+    void becomeReady() {
+        try {
+            node.awaitNextMayStop(READINESS_TIMEOUT);
+        } catch (RequestTimedOutException e) {
+            System.err.println("Ready, although " + e.getMessage());
+        }
+        ready = true;
+    }
+
+    /**
+     * Stops the HTTP server, and then the node.
+     *
+     * @param forGood true if this instance will not start again with its data
+     */
+    void stop(boolean forGood) {
+        ready = false;
+        server.stop(HTTP_DRAIN_SECONDS);
+        threads.shutdown();
+        try {
+            if (forGood && node.members().size() > 1) {
+                node.leave(LEAVE_TIMEOUT);
+            }
+        } catch (WhorlException e) {
+            System.err.println("Closing without having left: " + e.getMessage());
+        } finally {
+            node.close();
+        }
+    }
+
+    private void serveNote(HttpExchange exchange) throws IOException {
+        String key = exchange.getRequestURI().getPath().substring(NOTES.length());
+        try {
+            switch (exchange.getRequestMethod()) {
+                case "GET" -> {
+                    Optional<byte[]> note = notes.get(key);
+                    respond(exchange, note.isPresent() ? 200 : 404, note.orElse(new byte[0]));
+                }
+                case "PUT" -> {
+                    // One byte too many is enough for the node to reject the value.
+                    notes.put(key, exchange.getRequestBody().readNBytes(node.maxValueSize() + 1));
+                    respond(exchange, 204, "");
+                }
+                default -> respond(exchange, 405, "use GET or PUT");
+            }
+        } catch (IllegalArgumentException | ValueTooLargeException e) {
+            respond(exchange, 400, e.getMessage());
+        } catch (WhorlException e) {
+            respond(exchange, 503, e.getMessage());
+        }
+    }
+
+    private static void respond(HttpExchange exchange, int status, String text) throws IOException {
+        respond(exchange, status, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static void respond(HttpExchange exchange, int status, byte[] body) throws IOException {
+        try (exchange) {
+            exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
+            if (body.length > 0) {
+                exchange.getResponseBody().write(body);
+            }
+        }
+    }
+}

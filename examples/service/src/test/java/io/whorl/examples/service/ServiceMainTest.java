@@ -1,0 +1,98 @@
+package io.whorl.examples.service;
+
+import static io.whorl.support.Waits.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.support.JavaCommand;
+import io.whorl.support.ReservedPorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+@EnabledOnOs(
+        value = {OS.LINUX, OS.MAC},
+        disabledReason = "Windows has no SIGTERM")
+class ServiceMainTest {
+    private static final int INSTANCES = 2;
+
+    @TempDir
+    private Path directory;
+
+    private final ReservedPorts nodePorts = new ReservedPorts(INSTANCES);
+    private final ReservedPorts httpPorts = new ReservedPorts(INSTANCES);
+    private final List<Process> processes = new ArrayList<>();
+
+    @AfterEach
+    void close() {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        nodePorts.close();
+        httpPorts.close();
+    }
+
+    @Test
+    void a_note_survives_the_replacement_of_its_instance() throws Exception {
+        Process old = start(0);
+        HttpURLConnection put = request(0, "/notes/alice");
+        put.setRequestMethod("PUT");
+        put.setDoOutput(true);
+        put.getOutputStream().write("book".getBytes(StandardCharsets.UTF_8));
+        assertThat(put.getResponseCode()).isEqualTo(204);
+
+        start(1);
+        old.destroy();
+        old.waitFor();
+
+        assertThat(log(0)).contains("The node has stopped").doesNotContain("still running");
+        await().ignoreExceptions().untilAsserted(() -> {
+            try (InputStream note = request(1, "/notes/alice").getInputStream()) {
+                assertThat(note).hasContent("book");
+            }
+        });
+    }
+
+    private Process start(int instance) throws IOException {
+        ProcessBuilder command = new ProcessBuilder(JavaCommand.of(
+                        "-Duser.home=" + directory,
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        ServiceMain.class.getName()))
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("log-" + instance).toFile());
+        Map<String, String> settings = command.environment();
+        settings.keySet().removeIf(name -> name.startsWith("NOTES_"));
+        settings.put("NOTES_NODE_PORT", String.valueOf(nodePorts.port(instance)));
+        settings.put("NOTES_HTTP_PORT", String.valueOf(httpPorts.port(instance)));
+        settings.put("NOTES_CONTACT_POINTS", nodePorts.address(0));
+        settings.put("NOTES_REPLACED", "true");
+        Process process = command.start();
+        processes.add(process);
+        await().untilAsserted(() -> assertThat(log(instance)).contains("Ready at"));
+        assertThat(request(instance, "/ready").getResponseCode()).isEqualTo(200);
+        return process;
+    }
+
+    private String log(int instance) throws IOException {
+        return Files.readString(directory.resolve("log-" + instance), StandardCharsets.ISO_8859_1);
+    }
+
+    private HttpURLConnection request(int instance, String path) throws IOException {
+        return (HttpURLConnection) URI.create("http://" + httpPorts.address(instance) + path)
+                .toURL()
+                .openConnection(Proxy.NO_PROXY);
+    }
+}
