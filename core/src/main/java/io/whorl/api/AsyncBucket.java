@@ -17,6 +17,10 @@ import java.util.function.Function;
  * immediately, its future may already have failed when the call returns. Cancelling a future does not cancel the
  * request.
  *
+ * <p>Calls that are in flight together are not ordered, even if one thread makes them on one key. To order two calls,
+ * start the second when the first has completed. A callback may block on another request to the same node, but chaining
+ * the request with {@code thenCompose} is cheaper.
+ *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */

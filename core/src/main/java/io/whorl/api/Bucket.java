@@ -137,6 +137,10 @@ public interface Bucket<K, V> {
      * <p>If a node crashes or pauses for over two seconds, or in a network partition, two updates can both succeed and leave siblings; in
      * a last-write-wins bucket the later one wins. An update can then also survive a concurrent delete.
      *
+     * <p>A distant or slow caller gets its turn on a busy key. If other updates keep changing the key first, they are
+     * made to wait for that caller's next attempt. They wait at most 750 ms or a fifth of their timeout, so the
+     * function and one round trip must fit in that time. Puts and deletes do not wait.
+     *
      * @return the value that was written
      * @throws UnresolvedSiblingsException if the key has siblings and this handle has no resolver; not applied
      * @throws ReplicasFailedException if other writers changed the key after every read until the deadline, or
@@ -184,6 +188,8 @@ public interface Bucket<K, V> {
      *
      * <p>Up to 1,000 keys with the same {@linkplain Codec#composite partition part} are read together, at a single
      * point in time, provided that R replica nodes respond. Such a read sees a {@link Batch} as a whole.
+     *
+     * <p>Whorl does not limit the size of these calls. Each needs about 200 bytes of heap for each key.
      *
      * @return an unmodifiable map, in the order of {@code keys}
      * @throws PartialFailureException if the read of any key fails, including when the node closes or the calling
@@ -327,6 +333,10 @@ public interface Bucket<K, V> {
      *
      * <p>The cache needs no closing; it ends once its handles have been garbage collected. Calls with the same
      * {@code entries} on one node or client may share a cache. The first call for a bucket blocks until it is followed.
+     *
+     * <p>An absent key is cached too. Strict quorums on the bucket do not bypass the cache, and a hit does not count in
+     * the request metrics. All near caches of a node or client together use at most a quarter of the maximum heap, and
+     * give way to views.
      *
      * @param entries the maximum number of cached keys, including keys that were found absent
      * @param atMost for how long the result of a read is used. This bounds the staleness while changes cannot arrive

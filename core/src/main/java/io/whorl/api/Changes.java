@@ -33,6 +33,9 @@ public interface Changes<K, V> {
      * Resumes after a {@link KeyEvent.Reached}. A token is good on any node or client at any time; if the changes since
      * are no longer known, the subscriber receives {@link KeyEvent.Missed}. Replaces an earlier {@link #fromBeginning}.
      *
+     * <p>A token has several kilobytes. It is rejected if its bucket was dropped and created again, restored or
+     * mirrored. Then delete the token and what the subscriber has built, and start from the beginning.
+     *
      * @throws IllegalArgumentException if the token is damaged, or belongs to another bucket, cluster or part
      */
     Changes<K, V> after(String token);
@@ -67,6 +70,9 @@ public interface Changes<K, V> {
      * closed, or with a last {@link KeyEvent.Missed} when the bucket is dropped, or when a client finds another
      * cluster in place of its own.
      *
+     * <p>Once 4 MiB of events await a retry, or fewer if the heap is short, the whole stream pauses until a retry
+     * succeeds or those keys change.
+     *
      * @throws IllegalArgumentException if the token of {@link #after} does not cover all of these keys
      * @throws QuorumUnavailableException if the changes start from now on, and some partition has no reachable replica
      * @throws ChangeRefusedException if a member runs a version without change streams
@@ -90,6 +96,15 @@ public interface Changes<K, V> {
      * <p>The subscription {@linkplain Subscription#ended ends} like that of {@code subscribe}, and with
      * {@link IllegalStateException} if an operator removes the group. If the bucket is dropped and created again, a group of
      * the same name starts from the beginning, with a {@code Missed}.
+     *
+     * <p>All consumers of a group must use the same prefix. Consumers are assigned whole partitions, so any beyond the
+     * number of partitions stand by. Each group is one register; while that register has no majority, its consumers
+     * pause.
+     *
+     * <p>The consumers take turns to write that register. On a slow network a turn takes about three round trips, and
+     * each consumer needs one within its lease of nine seconds. That limits the size of a group that spans regions, to
+     * about eight consumers at round trips of 300 ms. {@code consume} waits for a turn too, so on a slow network, call
+     * it on a handle with a longer {@code timeout}.
      *
      * @param group 1 to 128 ASCII letters, digits and {@code - . _}, beginning with a letter, a digit or {@code _}. Groups of
      *     different buckets are unrelated
@@ -115,6 +130,9 @@ public interface Changes<K, V> {
      * Loads these keys into this process, and returns a live copy of them once it is {@linkplain View#awaitCurrent
      * current}. A view always starts with all keys that exist, so {@link #after} has no effect on it. The handle's read
      * timeout applies to each step of the loading, not to all of it.
+     *
+     * <p>An entry counts as its decoded key and value, plus 240 bytes, plus 240 for each index. A stuck subscriber
+     * keeps old values, which the bound does not count. If no value can be decoded, the call fails.
      *
      * @param maxBytes the bound on the view's memory, which is estimated: 240 bytes for each key, 240 more for each index,
      *     and the sizes of the decoded key and value. Objects other than texts and byte arrays count with at least four

@@ -88,7 +88,11 @@ public interface Codec<T> {
         return BuiltInCodecs.BYTES;
     }
 
-    /** Returns a codec that encodes a long as eight bytes, big-endian. */
+    /**
+     * Returns a codec that encodes a long as eight bytes, big-endian.
+     *
+     * <p>The bytes sort like the numbers only if none is negative; see {@link #sortedInt64}.
+     */
     static Codec<Long> int64() {
         return BuiltInCodecs.INT64;
     }

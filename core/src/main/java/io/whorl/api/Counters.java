@@ -41,6 +41,8 @@ public interface Counters<K> {
      * boolean admitted = requests.expireAfter(Duration.ofMinutes(1)).keepingExpiry().addAndGet(user, 1) <= 10;
      * }</pre>
      *
+     * <p>A {@link #get} after an {@link #add} cannot replace this call, because it includes the adds of later callers.
+     *
      * @param delta the amount to add, which may be negative
      * @throws QuorumUnavailableException if no replica node is reachable, even if fallback nodes are; not applied
      * @throws ChangeRefusedException if a member runs a version without this call; not applied
@@ -63,6 +65,9 @@ public interface Counters<K> {
      * add counts before or after the delete, unless the node that coordinates the add is silent, or too far away to respond
      * within the timeout. The call needs
      * half of the counter's replicas, even if fallback nodes are available.
+     *
+     * <p>If a node that does not respond to the delete adds at the same time, or both before and after the delete, its
+     * earlier adds can count again.
      *
      * @throws WhorlException if too few nodes acknowledge in time; {@link WhorlException#outcome} indicates whether the
      *     delete may have been applied
@@ -123,6 +128,18 @@ public interface Counters<K> {
      * Returns a handle whose adds give the whole counter this time to live, and that keeps all other options. The time
      * restarts with each add, unless the handle is {@link #keepingExpiry}.
      *
+     * <p>While nodes cannot reach each other, the expiry has these limits:
+     *
+     * <ul>
+     *   <li>A node that is cut off may see a counter expire while the other nodes keep it alive. That node counts from
+     *       zero until it reconnects, and then its adds become part of the total. It never lowers the counter.
+     *   <li>If the majority side of a network partition receives no add for the whole time to live, the counter
+     *       expires, even if the minority side has kept adding. The minority's adds still count, but the amount from
+     *       before the network partition is lost.
+     *   <li>An expired counter is removed from disk only after all of its replicas have been reachable since the
+     *       expiry.
+     * </ul>
+     *
      * @throws IllegalArgumentException if the time is not between 1 millisecond and 100 years
      */
     default Counters<K> expireAfter(Duration time) {
@@ -136,6 +153,9 @@ public interface Counters<K> {
      * without one.
      *
      * <p>Each {@link #add} of this handle is coordinated like {@link #addAndGet}, and can fail for the same reasons.
+     *
+     * <p>Choose a window that is much longer than a request takes, because the window starts when its first add is
+     * called.
      */
     default Counters<K> keepingExpiry() {
         throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");

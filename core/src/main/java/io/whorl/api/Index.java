@@ -31,6 +31,8 @@ import java.time.Duration;
  *   <li>{@link BucketMismatchException} if the index was dropped
  * </ul>
  *
+ * <p>With a resolver, a query returns the resolved value, which may not have the matching term.
+ *
  * @param <T> the type of the terms
  * @param <K> the type of the keys
  * @param <V> the type of the values
@@ -53,7 +55,23 @@ public interface Index<T, K, V> {
     /** Returns this index, limited to the terms below {@code end}. Throws like {@link #find}. */
     Index<T, K, V> to(T end);
 
-    /** Returns a scan of the entries that have a term within the bounds, in the order of the terms. */
+    /**
+     * Returns a scan of the entries that have a term within the bounds, in the order of the terms.
+     *
+     * <p>{@code stream()}, {@code keys()} and {@code count()} remember the first 100,000 keys that they have returned,
+     * at 20 to 40 bytes of heap each, and skip one that has moved to a later term. After those, they remember a key
+     * only if it has further terms in the range, or was written after the stream began. Any other key that moves may
+     * come a second time.
+     *
+     * <p>All streams of a node or client share a quarter of the heap for these keys, and one stream may take half of
+     * that. At the limit, the stream that has been idle longest forgets its keys. If that stream later meets a key that
+     * was written after it began, it cannot tell whether it has already returned the key, and fails with
+     * {@code OverloadedException}.
+     *
+     * <p>If the field is an array, read a range with {@code stream()} rather than page by page. A value appears in the
+     * index once for each element. A stream skips the keys that it remembers, whereas each new page has to read such a
+     * value again.
+     */
     Scan<K, V> scan();
 
     /**
@@ -66,6 +84,9 @@ public interface Index<T, K, V> {
      * Waits until the index is built for the values that existed when it was created. Unavailable replicas do not end
      * the wait. With a timeout of zero, the method checks once.
      *
+     * <p>A node pauses the build and logs a warning while its disk is full, or while its data in memory takes 3/4 of
+     * the limit. It continues when there is space.
+     *
      * @throws RequestTimedOutException if the index is not built in time; the build continues, and the outcome is
      *     {@link Outcome#NOT_APPLIED}
      * @throws BucketMismatchException if the index or the bucket was dropped
@@ -77,6 +98,9 @@ public interface Index<T, K, V> {
      * Returns the number of keys that no query of this index finds, because their values {@linkplain IndexField have no term}.
      * The bounds of this index do not matter, and it need not be built. The method reads all values of the bucket without
      * decoding them, and blocks and fails like {@link Bucket#scan}.
+     *
+     * <p>The nodes count such values in the metric {@code values_without_term}. Each lane logs their number when it has
+     * built an index. It also warns once for each index if a field has another type or too many elements.
      */
     default long countWithoutTerm() {
         throw new UnsupportedOperationException(getClass().getName() + " cannot count the values without a term");

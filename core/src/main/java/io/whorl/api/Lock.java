@@ -15,6 +15,10 @@ public interface Lock extends AutoCloseable {
     /**
      * Returns the fencing token, which increases with every acquisition of the same lock. It is at least the cluster time
      * in microseconds, so with correct clocks it also exceeds the tokens of a lost cluster or a dropped bucket.
+     *
+     * <p>After a restore, a failover to a spare cluster, a dropped bucket or an accepted loss, that requires a cluster
+     * time that has not been set back to before an earlier acquisition or renewal. In all other cases, tokens increase
+     * whatever the clocks show.
      */
     long token();
 

@@ -28,6 +28,11 @@ public interface Locks {
     /**
      * Acquires a lock, waiting if another owner holds it. A call that throws releases whatever it may have acquired.
      *
+     * <p>During the wait, the call keeps trying even if too few nodes respond. If it fails or is interrupted after it
+     * may have taken the lock, it waits up to a second for the release. A write that timed out can be applied later
+     * still. The node or client therefore watches the lock for one lease, but at most for a minute, and releases it
+     * within two seconds.
+     *
      * @param key the name of the lock
      * @param lease how long the lock remains held after its last renewal, from 100 milliseconds to a day. The owner
      *     renews the lock three times per lease
@@ -75,6 +80,9 @@ public interface Locks {
      * <p>The call first gives the owner up to two seconds to notice, and no other caller gets the lock during that
      * time. An owner that is paused or cut off notices only after the lock has become free. As after an expired lease,
      * only the fencing token then protects the resource.
+     *
+     * <p>The wait is at most one lease. An owner checks its lock twice a second, but a node or client checks only 200
+     * locks per second. With more than 400 locks, it may therefore notice too late as well.
      *
      * @return true if the lock was held
      * @throws WhorlException for the same reasons as the methods of {@link Registers}. The owner may have lost the lock

@@ -28,6 +28,9 @@ import java.util.function.Function;
  *     cluster cannot tell whether the change was applied and then overwritten, or will never be applied. It has the
  *     outcome {@link Outcome#NOT_APPLIED} if transactions have reserved the register for most of a change's timeout
  * </ul>
+ *
+ * <p>If only some links are broken, a request succeeds as long as the caller's node reaches a majority of the replicas,
+ * and one of those replicas also reaches a majority.
  */
 public interface Registers<K, V> {
 
@@ -79,6 +82,9 @@ public interface Registers<K, V> {
      * <p>With a {@linkplain #with(Operation) token}, the update takes effect at most once. If an earlier attempt was
      * applied, the function is not called, and the result is the register's current value.
      *
+     * <p>An update that keeps losing reserves the register for its next attempt, and other changes wait for up to a
+     * second. If the function needs more than about half a second on a busy register, use a transaction.
+     *
      * @param function receives the current value, or empty if there is none. It must not return null, and must not
      *     block on a request to this node
      * @return the value that was written, with its version
@@ -115,6 +121,9 @@ public interface Registers<K, V> {
      * <p>The scan needs a majority of the replicas of every partition. The keys have no order, so {@link Scan#from},
      * {@link Scan#to} and {@link Scan#descending} throw {@link IllegalArgumentException}. Through a client, a page throws
      * {@link ChangeRefusedException} if the member that serves it runs a version that cannot scan registers.
+     *
+     * <p>{@code keys()} and {@code count()} normally cost one round trip for 500 registers. Each value costs a read of
+     * its own.
      */
     default Scan<K, Held<V>> scan() {
         throw new UnsupportedOperationException("this implementation of Registers does not support scans");
@@ -137,6 +146,8 @@ public interface Registers<K, V> {
      *
      * <p>Of the map's changes, only {@code putIfAbsent} takes a {@linkplain #with(Operation) token}. If this handle has
      * one, the others throw {@link IllegalStateException}; use {@link #update} instead.
+     *
+     * <p>The timeout exceptions of those other changes carry no token.
      */
     default ConcurrentMap<K, V> asMap() {
         throw new UnsupportedOperationException("this implementation of Registers does not support asMap");
@@ -149,6 +160,8 @@ public interface Registers<K, V> {
      * <p>The call blocks to read the register, so that the register's earlier changes cannot be mistaken for an attempt
      * with this token. If the register cannot be read, the call still returns a token. That token is just as safe, but
      * even its first use may end with an unknown outcome.
+     *
+     * <p>A token does not show whether its read failed, so create tokens while the cluster responds.
      */
     Operation operation(K key);
 
@@ -160,6 +173,13 @@ public interface Registers<K, V> {
      *
      * <p>A change throws {@link IllegalArgumentException} if the token was made for another key, bucket or cluster. A
      * bucket that was dropped and created again is another bucket. Reads ignore the token.
+     *
+     * <p>If the register has changed since the token was made, Whorl looks for the token among the partition's last
+     * 1,000 changes. It keeps fewer if many partitions change, because they share a limited amount of memory. It can
+     * also forget these changes when a replica fails or moves, or about 30 s after any removal in the partition. If
+     * Whorl cannot tell, the call throws {@code ReplicasFailedException} with an unknown outcome: read the register to
+     * decide what to do. A retried {@code update} also throws that exception if it was applied but the register is now
+     * empty, or if a concurrent attempt's value is already overwritten.
      */
     Registers<K, V> with(Operation operation);
 
@@ -180,6 +200,9 @@ public interface Registers<K, V> {
      *
      * <p>The cluster's first change with an expiry throws {@link ChangeRefusedException} if a member is disconnected or runs
      * a version whose registers cannot expire.
+     *
+     * <p>Nodes look for expired values every 30 s, so a value that no caller reads is removed too. A backup keeps the
+     * expiry.
      *
      * @param timeToLive 1 millisecond to 100 years, counted from each change
      * @throws IllegalArgumentException if the time to live is out of range

@@ -18,6 +18,22 @@ import java.util.Optional;
  * </ul>
  *
  * <p>A read that fails throws a {@link WhorlException} with the outcome {@link Outcome#NOT_APPLIED}.
+ *
+ * <p>If concurrent changes let the body read values that never existed together, Whorl ignores any exception that the
+ * body throws, and runs it again. A body that loops on such values runs again too, provided that the loop reads through
+ * this interface: repeated reads check for a conflict, the timeout and an interrupt.
+ *
+ * <p>A transaction commits however busy its rivals are, provided that its majorities are reachable, and its timeout
+ * covers the wait for older transactions. Slow bodies have these limits:
+ *
+ * <ul>
+ *   <li>Reservations end once the body has stalled for twice the time that its previous run needed.
+ *   <li>A register that the body only reads yields to its writers after a wait, and the body runs again. To keep the
+ *       register for longer, put its value back.
+ *   <li>A body that only reads, and reads the same keys in each run, is served from a snapshot, and commits however
+ *       slow it is. One that still reads new keys after a second commits only if the earlier ones have not changed.
+ *       Prefer {@link #getAll}, because each separate read validates all earlier ones again.
+ * </ul>
  */
 public interface Transaction {
     /** The maximum number of registers that a transaction reads or writes. */

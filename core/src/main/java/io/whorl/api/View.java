@@ -29,6 +29,8 @@ import java.util.function.Function;
  * <p>A view that outgrows its {@linkplain Changes#view(long) memory bound} releases its contents and ends its
  * subscriptions. From then on its maps and its methods, except {@link #close}, throw {@link ViewTooLargeException}.
  *
+ * <p>Every view reports an expiry as a {@link Difference}, so three instances see three events.
+ *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */
@@ -44,6 +46,8 @@ public interface View<K, V> extends AutoCloseable {
      * Adds an index, and returns the function that looks it up. For a term, that function returns an unmodifiable, live
      * map of the entries whose value has an equal term. The index lasts as long as the view and counts toward its memory
      * bound, so create it once and keep the function.
+     *
+     * <p>A value whose term is null is not indexed.
      *
      * @param term computes the term of a value. It is called for every change while the view waits, so it must not
      *     block. A value is not in the index if the function returns null or throws; an exception is logged

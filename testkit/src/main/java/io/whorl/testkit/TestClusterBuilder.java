@@ -43,6 +43,8 @@ public final class TestClusterBuilder {
     /**
      * Connects the nodes over TCP on the loopback interface. Such links cannot be cut or delayed. By default, the nodes
      * use an in-process network.
+     *
+     * <p>Over TCP, a test can neither limit a link's bandwidth nor pause a node.
      */
     public TestClusterBuilder overTcp() {
         this.tcp = true;

@@ -44,6 +44,11 @@ import java.util.function.Consumer;
  *
  * <p>In a cluster that uses transactions, the backup finally pauses them while it lists all registers again, so that it
  * contains each transaction {@linkplain BackupReport#transactionsConsistent completely or not at all}.
+ *
+ * <p>The pause affects only transactions that use several registers and write at least one. It takes a few round trips
+ * for each bucket, and grows with the number of registers. A transaction that times out meanwhile is not applied. If
+ * the backup's process dies, the pause ends within ten seconds. The backup may contain parts of transactions if the
+ * pause fails, as in a cluster that accepts no writes, or if a bucket of registers is created meanwhile.
  */
 public final class Backup {
     /** The name of the file that a running backup locks. */

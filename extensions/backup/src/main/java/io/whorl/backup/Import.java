@@ -31,6 +31,22 @@ import java.util.function.Consumer;
  *
  * <p>The heap that an import needs does not depend on the number of rows. A large import uses 8 bytes per key in the
  * temporary directory, and the import of a pipe or a stream keeps a copy of its input there until it ends.
+ *
+ * <p>An import also accepts spaces after the separators, empty columns, and quotes that are escaped with a backslash.
+ * It leaves out an unnamed first column of row numbers, as pandas writes it; the key {@code Unnamed: 0} selects that
+ * column. It needs 64 MB of heap, and rejects a file in these cases:
+ *
+ * <ul>
+ *   <li>A key is empty, or appears twice. Only an export can have siblings.
+ *   <li>A row has fewer or more cells than the header, or a quote is not closed.
+ *   <li>Two stored columns have the same name, or a stored column has none.
+ *   <li>The header is repeated, or the row directly above it looks like data. Put an empty line between a title and the
+ *       header.
+ *   <li>A value exceeds {@code maxValueSize}, which is 8 MiB on the command line.
+ * </ul>
+ *
+ * <p>Consecutive CSV rows with the same key are imported as siblings. The import fails if their {@code expires} differ,
+ * or if their values differ in a last-write-wins bucket.
  */
 public final class Import {
     private final ImportInput input;

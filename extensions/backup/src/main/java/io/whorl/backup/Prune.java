@@ -65,6 +65,9 @@ public final class Prune {
      * backup of a bucket that is missing or created again in the newer ones, or has less than a tenth of its keys there.
      * If all of those may contain parts of transactions, the last one that does not is kept.
      *
+     * <p>A backup with an unreadable manifest is kept. If a backup does not record the ids of its buckets, a bucket
+     * counts as created again when that backup has over twice as many of its keys.
+     *
      * @param newest the number of backups to keep, at least 1
      * @return the directories of the backups that this call deleted, oldest first
      * @throws BackupException if there are more than {@code newest} backups and all are damaged, or if a later version

@@ -43,6 +43,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A restore uses ordinary writes. Keys that are not in the backup are left unchanged. Registers are left out
  * unless {@link #withRegisters} asks for them.
+ *
+ * <p>If a node fails while it restores a counter, the restore waits up to two minutes for that node, so that the total
+ * is not added twice. After that it fails; repeat it once the node is back or removed.
+ *
+ * <p>If a key's siblings exceed 16 MiB in total, the newest ones that fit are restored. The restore continues, and
+ * fails at the end with an error that names the key.
  */
 public final class Restore {
     private static final Logger LOG = LoggerFactory.getLogger(Restore.class);
@@ -103,6 +109,9 @@ public final class Restore {
      *
      * <p>This undoes the decisions that were made since the backup: a seat that was sold since then can be sold again.
      * Without this option, the restore leaves the registers out, and logs a warning with their number.
+     *
+     * <p>A restored register gets a version above its current one, its saved one, and the cluster time in microseconds.
+     * A change that expects a version from before the restore therefore fails, even in a new cluster.
      */
     public Restore withRegisters() {
         return new Restore(directory, bucket, targetName, keepsExisting, resumes, true, listener);

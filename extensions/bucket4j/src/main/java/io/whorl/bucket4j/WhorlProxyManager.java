@@ -30,6 +30,18 @@ import java.util.function.Function;
  * if its limit does not start full. If the bucket is dropped, the next command creates it again.
  *
  * <p>The commands that wait for one key on a node or client share a read and a write.
+ *
+ * <p>If that write fails or its thread is interrupted, all commands that took tokens in it can fail with an unknown
+ * outcome.
+ *
+ * <p>On a busy key, instances in different regions take turns. A near instance then has to wait for a round trip of a
+ * distant one, so give each region its own key if calls must stay fast. A distant call takes about four round trips,
+ * and one more for each other distant instance that is taking tokens. While the instances compete for the last tokens,
+ * it can take up to twice as long. Keep that time below two thirds of the request timeout, which is 5 s by default.
+ *
+ * <p>An expired key starts with its initial tokens and configuration, so a {@code replaceConfiguration} is forgotten.
+ * To prevent expiry, give the {@code ClientSideConfig} the strategy {@code ExpirationAfterWriteStrategy.none()}. If
+ * many keys would never expire, set an expiry there.
  */
 public final class WhorlProxyManager extends AbstractProxyManager<String> {
     private final BucketOperations whorl;

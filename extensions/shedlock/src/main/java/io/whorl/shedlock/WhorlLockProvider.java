@@ -27,6 +27,13 @@ import net.javacrumbs.shedlock.core.SimpleLock;
  *
  * <p>A call that fails or is interrupted leaves no lock behind. A closing node or client waits up to five seconds for its
  * jobs to unlock. A job that runs on keeps its lock until {@code lockAtMostFor} has passed.
+ *
+ * <p>A replica loses its measurement of a lock's time if it restarts, moves or misses the write. Time in which its
+ * machine is suspended does not count. {@code KeepAliveLockProvider} makes {@code unlock} wait while {@code extend}
+ * retries.
+ *
+ * <p>ShedLock's {@code KeepAliveLockProvider} uses the wall clock of its own machine. It stops extending a lock if that
+ * clock jumps past the lock's end.
  */
 public final class WhorlLockProvider implements ExtensibleLockProvider {
     private final BucketOperations whorl;

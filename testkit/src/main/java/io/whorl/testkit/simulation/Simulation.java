@@ -133,6 +133,13 @@ public final class Simulation {
      * drop buckets. It also leaves out {@link FaultClass#CLOCK}. The faults begin after the first successful call. If all
      * calls fail for a simulated minute, so does the run.
      *
+     * <p>Each caller calls the function about ten times per simulated second. Unlike real memory, the objects of the
+     * test survive a caller's crash, and its {@code finally} blocks run after the simulation has ended. A power loss
+     * may undo one copy of a write that was not synced yet, as the durability {@code ASYNC} permits.
+     *
+     * <p>Whorl only logs what a subscriber throws, so collect what subscribers see and check it at the end. An
+     * {@code AssertionError} in the function of an asynchronous update fails the run even if the future is ignored.
+     *
      * @throws IllegalArgumentException if the simulation would not have 1 to 16 callers
      * @throws IllegalStateException if the simulation has a {@linkplain #workload workload}
      */
@@ -157,6 +164,9 @@ public final class Simulation {
     /**
      * Returns a copy that runs the given check on a node once the faults have ended, the {@linkplain #callers callers}
      * have returned, and the replicas have converged. Anything that it throws fails the run.
+     *
+     * <p>A lock that is never closed does not fail the run, because a leader holds its lock in the same way. To find a
+     * leaked lock, acquire it in {@code finallyCheck}, with a wait that is longer than its lease.
      *
      * @throws IllegalStateException if the simulation has a {@linkplain #workload workload}
      */
@@ -202,7 +212,13 @@ public final class Simulation {
         return new Simulation(seed, nodes, workload, faults, SCENARIO_DURATION, bug, application, Optional.of(name));
     }
 
-    /** Returns a copy that injects the given faults. */
+    /**
+     * Returns a copy that injects the given faults.
+     *
+     * <p>With {@link #callers}, faults that destroy disks or drop buckets are rejected. By default, each seed enables
+     * about half of the others, on three to five nodes. {@link FaultClass#CLOCK} is left out because it shifts expiries
+     * by minutes.
+     */
     public Simulation faults(Faults newFaults) {
         return new Simulation(
                 seed,

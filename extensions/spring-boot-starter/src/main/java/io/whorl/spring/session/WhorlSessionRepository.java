@@ -25,6 +25,46 @@ import org.springframework.session.FindByIndexNameSessionRepository;
  *
  * <p>All methods that read or write sessions block until the cluster has responded, and throw the exceptions of
  * {@link io.whorl.api.Bucket}. {@link #createSession} does not block. This class is thread-safe.
+ *
+ * <p>Once a change of the session id is saved, the old id finds no session. Another request may have loaded the session
+ * under the old id and still be running. Its changes are applied under the new id as if they had been saved just before
+ * the change:
+ *
+ * <ul>
+ *   <li>An attribute that it sets is stored, unless another request has set or removed that attribute since it was
+ *       loaded.
+ *   <li>An attribute that it removes is removed, unless the attribute was set again later.
+ *   <li>A new timeout, principal name or attribute of Spring Security, such as the CSRF token, is discarded.
+ * </ul>
+ *
+ * <p>If your own login code must get rid of an attribute, call {@code removeAttribute} for it even if it is absent. A
+ * request with the old id then cannot set it afterwards.
+ *
+ * <p>Two concurrent id changes, as from a double click on "log in", result in two valid ids, because the browser may
+ * keep either cookie. The two ids do not share attribute values, but a logout under either id ends both.
+ *
+ * <p>If another request has changed the id since a logout request loaded the session, the logout ends the session under
+ * the new id too. If the other side of a network partition changes the id, that happens when the network partition
+ * heals.
+ *
+ * <p>On WebFlux, Spring Security by default does not invalidate the session, but removes the security context from it.
+ * Like a logout, that removal also applies under a new id.
+ *
+ * <p>A logout replaces the session with a marker of about 100 bytes, which is stored one day longer than the session
+ * would have been. If the session never expires, the marker is permanent.
+ *
+ * <p>Sessions expire by the cluster time. {@code getCreationTime()} and {@code getLastAccessedTime()} are converted to
+ * the instance's own clock, so you can compare them with {@code Instant.now()}.
+ *
+ * <p>The instance that creates or deletes a session publishes that event immediately. The instance that served the last
+ * request publishes the expiry within about ten seconds. If it has stopped, another instance that has served the
+ * session does so a minute later. Instances remember their sessions only in memory, so the event is lost if all of
+ * those have restarted.
+ *
+ * <p>If one of these buckets is dropped, the next request creates it again, with the options that it had when the
+ * instance started. Dropping {@code sessions} ends the sessions, but a request that is in flight may save its session
+ * again, even after a logout. After a drop of {@code sessions-of-users}, a lookup by principal name misses each
+ * existing session until its first request on a later day (UTC).
  */
 public final class WhorlSessionRepository implements FindByIndexNameSessionRepository<WhorlSession>, AutoCloseable {
     private static final int MAX_ID_LENGTH = 1_000;
