@@ -99,6 +99,13 @@ class DependenciesTest {
                 .allSatisfy(version -> assertThat(pom).contains("version>" + version + "<"));
     }
 
+    @Test
+    void the_advice_on_trimming_rocksdb_has_the_version_that_the_build_uses() {
+        String version = Repository.read("pom.xml").split("</?rocksdb.version>")[1];
+
+        assertThat(Repository.read("docs/operating/overview.md")).contains("<version>" + version + "</version>");
+    }
+
     /** Generated code needs the protobuf version that it was generated for, and applications may use another one. */
     @Test
     void protobuf_is_shaded_into_the_transport_jar() throws Exception {

@@ -26,13 +26,19 @@ class ExamplesTest {
     static final TestCluster cluster = TestCluster.of(3);
 
     @Test
-    void the_readme_example_prints_the_output_in_its_comment() {
-        Bucket<String, String> carts = UsingExamples.carts(cluster.node(0));
-        carts.put("alice", "book");
-        String siblings = "[pen, lamp]\n";
+    void the_readme_class_prints_the_documented_cart_after_a_crash() {
+        CartExamples.add(cluster.node(0), "book");
+        cluster.crash(0);
 
-        assertThat(printed(() -> ReadmeExamples.siblings(carts))).isEqualTo(siblings);
-        assertThat(Repository.read("README.md")).contains("// " + siblings);
+        assertThat(CartExamples.add(cluster.node(1), "pen")).isEqualTo("book pen");
+        assertThat(Repository.read("README.md")).contains("it prints `book pen`");
+    }
+
+    @Test
+    void the_readme_class_merges_siblings() {
+        assertThat(UsingExamples.siblings(UsingExamples.carts(cluster.node(0)))).hasSize(2);
+
+        assertThat(CartExamples.add(cluster.node(1), "tea")).isEqualTo("book+pen lamp tea");
     }
 
     @Test

@@ -131,8 +131,7 @@ public interface Changes<K, V> {
      * current}. A view always starts with all keys that exist, so {@link #after} has no effect on it. The handle's read
      * timeout applies to each step of the loading, not to all of it.
      *
-     * <p>An entry counts as its decoded key and value, plus 240 bytes, plus 240 for each index. A stuck subscriber
-     * keeps old values, which the bound does not count. If no value can be decoded, the call fails.
+     * <p>A stuck subscriber keeps old values, which the bound does not count.
      *
      * @param maxBytes the bound on the view's memory, which is estimated: 240 bytes for each key, 240 more for each index,
      *     and the sizes of the decoded key and value. Objects other than texts and byte arrays count with at least four

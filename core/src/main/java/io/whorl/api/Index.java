@@ -19,7 +19,7 @@ import java.time.Duration;
  * <p>Results are ordered by term, and then by encoded key. Only the first 256 bytes of a term count for the order. A key
  * with several terms is returned once, at the first of them. A key whose terms change during the query may be missed. A
  * stream or a count remembers the keys that it has returned, so the caller may move each key to a later term. A token does
- * not: the page behind it returns a moved key again. The manual's page on indexes has the limits of that memory.
+ * not: the page behind it returns a moved key again. {@link #scan} has the limits of that memory.
  *
  * <p>The scans of an index support {@link Scan#descending}, pages, tokens, streams and {@link Scan#async}. A token
  * contains a term. {@link Scan#keys} and {@link Scan#count} read the values too. {@link Scan#prefix}, {@link Scan#from}

@@ -28,10 +28,8 @@ public interface Locks {
     /**
      * Acquires a lock, waiting if another owner holds it. A call that throws releases whatever it may have acquired.
      *
-     * <p>During the wait, the call keeps trying even if too few nodes respond. If it fails or is interrupted after it
-     * may have taken the lock, it waits up to a second for the release. A write that timed out can be applied later
-     * still. The node or client therefore watches the lock for one lease, but at most for a minute, and releases it
-     * within two seconds.
+     * <p>Such a call waits up to a second for the release. A write that timed out can be applied later still. The node
+     * or client therefore watches the lock for one lease, but at most for a minute, and releases it within two seconds.
      *
      * @param key the name of the lock
      * @param lease how long the lock remains held after its last renewal, from 100 milliseconds to a day. The owner

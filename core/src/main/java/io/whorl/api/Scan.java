@@ -22,9 +22,6 @@ import java.util.stream.Stream;
  * write that fallback nodes accepted during a network partition therefore appears only after hinted handoff. Siblings
  * are resolved as by {@link Bucket#get}.
  *
- * <p>If a codec cannot decode an entry, the scan returns all entries before it, and then throws a
- * {@code CodecException}. To skip that entry, pass the exception's {@code resumeToken()} to {@code after}.
- *
  * @param <K> the type of the keys
  * @param <V> the type of the values
  */

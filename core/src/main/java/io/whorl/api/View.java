@@ -47,8 +47,6 @@ public interface View<K, V> extends AutoCloseable {
      * map of the entries whose value has an equal term. The index lasts as long as the view and counts toward its memory
      * bound, so create it once and keep the function.
      *
-     * <p>A value whose term is null is not indexed.
-     *
      * @param term computes the term of a value. It is called for every change while the view waits, so it must not
      *     block. A value is not in the index if the function returns null or throws; an exception is logged
      * @param <T> the type of the terms, which are compared with {@code equals}, or by content if they are byte arrays
