@@ -56,6 +56,9 @@ final class CoordinatorRole {
     /** A node that has passed over a peer, or is still behind, claims the role again after this time. */
     private static final long PROVISIONAL_NANOS = 2_000_000_000L;
 
+    /** For this long after a claim, the role may still be moving. */
+    private static final long MOVING_NANOS = 1_000_000_000L;
+
     private enum RolePhase {
         IDLE,
         CLAIMING,
@@ -276,8 +279,6 @@ final class CoordinatorRole {
 
     /** Returns true if the claims show that the node may have the role. While the role is moving, any node may. */
     boolean mayBeWith(NodeId node) {
-        return node.equals(successor)
-                || phase == RolePhase.CLAIMING
-                || shard.now() - lastClaimAt < UpdateFences.MAX_FENCE_NANOS;
+        return node.equals(successor) || phase == RolePhase.CLAIMING || shard.now() - lastClaimAt < MOVING_NANOS;
     }
 }

@@ -37,6 +37,9 @@ final class UpdateChain {
     /** The concurrent puts that have the timestamp of the latest result. */
     private DotSet tiedPuts = DotSet.empty();
 
+    /** The result that was last reported to a delete, or null. The second step of a batch names no earlier one. */
+    private Dot reportedResult;
+
     /** The siblings of a counter after the latest add. */
     private List<Sibling> subtotals = List.of();
 
@@ -123,9 +126,16 @@ final class UpdateChain {
         return rootTimestamp < timestamp || seenByPut.containsAll(roots);
     }
 
+    void onReported(List<Sibling> values) {
+        Sibling result = latestOf(values);
+        reportedResult = result == null ? reportedResult : result.dot();
+    }
+
     /** Returns true if the chain's origin, or one of its results, is among the given dots. */
     boolean buildsOn(DotSet removed) {
-        return removed.contains(first) || (!originDots.isEmpty() && removed.containsAll(originDots));
+        return removed.contains(first)
+                || (reportedResult != null && removed.contains(reportedResult))
+                || (!originDots.isEmpty() && removed.containsAll(originDots));
     }
 
     void onExamined(DotSet writes, long now) {

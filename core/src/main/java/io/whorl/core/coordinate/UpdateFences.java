@@ -4,6 +4,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Mutation;
@@ -59,8 +60,11 @@ public final class UpdateFences {
 
     private static final int MAX_KEYS = 1_024;
 
-    /** A fence ends by itself, because the second step never comes if the delete has failed or has stopped waiting. */
-    public static final long MAX_FENCE_NANOS = 1_000_000_000L;
+    /**
+     * A fence ends by itself, because the second step never comes if the delete has failed or has stopped waiting. It outlasts a
+     * pause of the node that is to take that step.
+     */
+    public static final long MAX_FENCE_NANOS = PeerMonitor.PRESUMED_DOWN_NANOS;
 
     private final ShardContext shard;
     private final Map<HashedKey, UpdateChain> chains = new RecentKeys<>();
@@ -382,6 +386,7 @@ public final class UpdateFences {
         if (chain != null && chain.precedesDelete(delete, reported)) {
             Record current = replica.current(key);
             values = chain.latestOf(current.siblings()) != null ? current.withheld() : reported;
+            chain.onReported(values.siblings());
         }
         if (!values.siblings().isEmpty()) {
             addFence(hashed, values, timeoutNanos);

@@ -662,7 +662,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     /** A much later report may come from across a network partition, where updates have read only fallback nodes. */
     private boolean mayActOnLateReport() {
         return acceptsLateReports
-                && (shard.now() - startedAt < UpdateFences.MAX_FENCE_NANOS
+                && (shard.now() - startedAt < ReportWait.MAX_REPORT_NANOS
                         || params.keySlots(shard).fallbacks().isEmpty());
     }
 

@@ -2,12 +2,14 @@ package io.whorl.core.coordinate.write;
 
 import io.whorl.core.coordinate.PeerHealth;
 import io.whorl.core.coordinate.ShardContext;
-import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 
 /** Limits how long a write that has its quorum waits for {@link CoordinatorReports}. Most puts never need one. */
 final class ReportWait {
+    /** A report that takes longer may have been lost, or may have to cross a network partition. */
+    static final long MAX_REPORT_NANOS = 1_000_000_000L;
+
     /** The most that a sick coordinator of updates adds to a put that has met no concurrent write. */
     private static final long MAX_BRIEF_NANOS = 100_000_000L;
 
@@ -51,7 +53,7 @@ final class ReportWait {
 
     /** Returns true if a put still waits for the node, which is overdue after the given time. */
     boolean continuesForPut(NodeId node, long overdueNanos) {
-        return continuesFor(node, startedAt + Math.min(overdueNanos, UpdateFences.MAX_FENCE_NANOS) - shard.now());
+        return continuesFor(node, startedAt + Math.min(overdueNanos, MAX_REPORT_NANOS) - shard.now());
     }
 
     /** Returns true if a put that could also act on a late report still waits for the node. It waits only for a healthy one. */
@@ -76,7 +78,7 @@ final class ReportWait {
 
     /** Returns true once a second. A full connection may have dropped the response. */
     boolean tryResend() {
-        boolean isDue = shard.now() - sentAt >= UpdateFences.MAX_FENCE_NANOS;
+        boolean isDue = shard.now() - sentAt >= MAX_REPORT_NANOS;
         sentAt = isDue ? shard.now() : sentAt;
         return isDue;
     }

@@ -7,9 +7,12 @@ import io.whorl.api.Conflicts;
 import io.whorl.api.Outcome;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
+import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.testing.RecordingCallback;
@@ -207,7 +210,7 @@ class UpdateAndDeleteTest extends KeyRaceFixture {
         deleteBetweenItsSteps();
         ReadResult seen = read(first, 1);
         world.loses = message -> message.from() == second;
-        world.run(1_000);
+        world.run(2_300);
 
         assertThat(await(update("book+pen+ink", seen)).result.conflict()).isEmpty();
     }
@@ -274,5 +277,24 @@ class UpdateAndDeleteTest extends KeyRaceFixture {
         RecordingCallback<WriteResult> next = second.write(bucket, KEY, DELETE, 0);
         world.run(20);
         assertThat(next.result).isNotNull();
+    }
+
+    @Test
+    void a_batch_that_continues_after_the_fence_has_ended_removes_the_later_updates_too() {
+        start(BucketOptions.builder());
+        release(List.of(update("book+pen", read(first, 2))));
+        world.holds = message -> message.from() == first && message.to() == second;
+        assertThat(await(update("book+pen+ink", read(first, 1))).failure).isNull();
+        world.holds =
+                message -> isRemoval(message) || message.is(RepairMessage.class) || message.is(TransferMessage.class);
+        RecordingCallback<WriteResult> batch = writeInBatch(second, DELETE);
+        world.run(1_900);
+        assertThat(await(update("fenced", read(first, 1))).failure.detail()).contains(UpdateFences.REJECTION);
+        world.run(400);
+        assertThat(await(update("book+pen+ink+cup", read(first, 1))).failure).isNull();
+
+        release(List.of(batch));
+
+        assertValues();
     }
 }

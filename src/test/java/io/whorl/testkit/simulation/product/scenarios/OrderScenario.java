@@ -25,6 +25,7 @@ import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
@@ -70,6 +71,7 @@ public final class OrderScenario implements Scenario {
     private boolean hasSmallInbox;
 
     private boolean hasPauses;
+    private List<CallMix> mixes = List.of(CallMix.values());
 
     @Override
     public void run(World newWorld) throws InterruptedException {
@@ -152,11 +154,22 @@ public final class OrderScenario implements Scenario {
             });
         }
         if (hasPauses) {
-            tasks.add(changes::pause);
+            tasks.add(this::pause);
         }
         while (!tasks.isEmpty()) {
             tasks.remove(random.below(tasks.size())).run();
         }
+    }
+
+    /** With fallback nodes, O3 does not cover a put whose report is over a second late. The callers then make no puts. */
+    private void pause() throws InterruptedException {
+        if (cluster.hosts().size() > REPLICAS) {
+            mixes = mixes.stream().filter(mix -> !mix.hasPuts()).toList();
+            Arrays.fill(hotKeys, null);
+            world.sleep(Duration.ofSeconds(1));
+        }
+        changes.pause();
+        mixes = List.of(CallMix.values());
     }
 
     /** Begins a burst whenever a node becomes ready, learns an epoch, or gains or loses a peer. */
@@ -211,7 +224,7 @@ public final class OrderScenario implements Scenario {
     private ContendedKey hotKey(SplitMixRandom random) {
         int index = random.below(HOT_KEYS);
         if (hotKeys[index] == null || hotKeys[index].isUsedUp()) {
-            hotKeys[index] = new ContendedKey(world, nextKey(), random.pick(List.of(CallMix.values())));
+            hotKeys[index] = new ContendedKey(world, nextKey(), random.pick(mixes));
             keys.add(hotKeys[index]);
         }
         return hotKeys[index];
