@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Damages a different block of the same partition on every node, so that no replica is complete. */
+/** Damages a different block of the same partition on two of three nodes. */
 @Tag("slow")
 class DamagedFilesTest {
     private static final int NODES = 3;
@@ -37,7 +37,7 @@ class DamagedFilesTest {
         write(1);
         write(2);
         List<Path> damaged = new ArrayList<>();
-        for (int node = 0; node < NODES; node++) {
+        for (int node = 0; node < NODES - 1; node++) {
             damaged.add(flip(node, value(20 + 40 * node, 2)));
         }
 

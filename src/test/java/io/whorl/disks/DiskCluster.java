@@ -19,8 +19,10 @@ import io.whorl.internal.host.NodeResources;
 import io.whorl.internal.node.EmbeddedNode;
 import io.whorl.support.ReservedPorts;
 import io.whorl.support.Waits;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +36,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 
 /** Nodes with RocksDB and TCP in one process, each with a volume of its own, and a supervisor that restarts them. */
@@ -192,6 +195,23 @@ final class DiskCluster implements AutoCloseable, SkippedTime {
             assertThat(nodes())
                     .allMatch(other -> other == node(node) || other.status().isHealthy());
         });
+    }
+
+    /** Deletes the damaged files that the rebuilt nodes have kept, as an operator would. */
+    void deleteDamagedFiles() {
+        nodes.forEach((number, node) -> {
+            if (node.ready().toCompletableFuture().isDone()
+                    && !node.ready().toCompletableFuture().isCompletedExceptionally()
+                    && node.status().isAtRest()
+                    && FileDamage.files(directory(number), "REPAIR.*").isEmpty()) {
+                FileDamage.files(directory(number), "damaged-.*").forEach(kept -> delete(kept.toFile()));
+            }
+        });
+    }
+
+    private static void delete(File file) {
+        Stream.ofNullable(file.listFiles()).flatMap(Arrays::stream).forEach(DiskCluster::delete);
+        file.delete();
     }
 
     /** The first node lists only itself, so it would bootstrap a cluster if it started without its data. */

@@ -55,8 +55,10 @@ final class DiskFaultRun {
         if (!isRunning) {
             cluster.stop(victim);
         }
-        faults.add(FileDamage.inflictOnAny(directory, random.split()) + " of " + (isRunning ? "running" : "stopped")
-                + " node " + victim);
+        faults.add((seed % 4 == 3
+                        ? FileDamage.deleteAnyTable(directory, random.split())
+                        : FileDamage.inflictOnAny(directory, random.split()))
+                + " of " + (isRunning ? "running" : "stopped") + " node " + victim);
         load.run(other, isRunning ? 200 : 20);
 
         cluster.stop(victim);
@@ -66,6 +68,7 @@ final class DiskFaultRun {
             load.verify(victim);
         }
         cluster.eventually("the repair", () -> {
+            cluster.deleteDamagedFiles();
             cluster.assertHealthy();
             FileDamage.assertGone(directory);
             load.assertFullyReplicated();

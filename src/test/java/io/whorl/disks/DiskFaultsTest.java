@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Damages the files of three nodes with RocksDB and fills their disks. The cluster must become healthy with nothing lost,
- * and with no help except that a node which has stopped is started again.
+ * and with no help except that a node which has stopped is started again, and that the files which it has set aside are deleted.
  *
  * <p>The seeds run in a child process that has small volumes. Eight consecutive seeds make room in all eight ways.
  */

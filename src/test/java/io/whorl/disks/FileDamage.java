@@ -14,13 +14,10 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rocksdb.Options;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
-import org.rocksdb.SstFileReaderIterator;
 
 /** The ways in which a file of a data directory is damaged. */
 enum FileDamage {
@@ -51,6 +48,15 @@ enum FileDamage {
                 return damage + " " + directory.relativize(file) + " at " + offset + " of " + size;
             }
         }
+    }
+
+    /** Deletes a random table file, or inflicts other damage if there is none. */
+    static String deleteAnyTable(Path directory, SplittableRandom random) throws IOException {
+        List<Path> tables = files(directory, ".*sst");
+        Path table = tables.isEmpty() ? null : tables.get(random.nextInt(tables.size()));
+        return table != null && DELETED.inflict(table, 0)
+                ? DELETED + " " + directory.relativize(table)
+                : inflictOnAny(directory, random);
     }
 
     /** Returns false if a running node has deleted the file. */
@@ -86,31 +92,6 @@ enum FileDamage {
                 .toList();
     }
 
-    /** Returns the tables and logs that remain of the first damaged database, with one character for each byte. */
-    static String keptContent(Path directory) {
-        return files(directory.resolve("damaged-1"), ".*(sst|log)").stream()
-                .map(file -> content(file) + tableValues(file))
-                .collect(Collectors.joining());
-    }
-
-    /** A table that has only last copies stays as it is, and its blocks may be compressed. */
-    private static String tableValues(Path file) {
-        StringBuilder values = new StringBuilder();
-        try (Options options = new Options();
-                ReadOptions reading = new ReadOptions();
-                SstFileReader reader = new SstFileReader(options)) {
-            reader.open(file.toString());
-            try (SstFileReaderIterator entries = reader.newIterator(reading)) {
-                for (entries.seekToFirst(); entries.isValid(); entries.next()) {
-                    values.append(new String(entries.value(), StandardCharsets.ISO_8859_1));
-                }
-            }
-            return values.toString();
-        } catch (RocksDBException e) {
-            return ""; // The file is a log, is damaged, or has just been deleted.
-        }
-    }
-
     static String content(Path file) {
         try {
             return Files.readString(file, StandardCharsets.ISO_8859_1);
@@ -119,10 +100,9 @@ enum FileDamage {
         }
     }
 
-    /** Asserts that a directory has neither a damaged table file nor a database that was set aside. */
+    /** Asserts that a directory has no damaged table file in its database. */
     static void assertGone(Path directory) {
         assertThat(files(directory, "DAMAGED|REPAIR.*")).isEmpty();
-        assertThat(files(directory, "damaged-.*")).isEmpty();
         for (Path table : files(directory, ".*sst")) {
             try (Options options = new Options();
                     SstFileReader reader = new SstFileReader(options)) {

@@ -1,234 +1,176 @@
 package io.whorl.disks;
 
+import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.Whorl;
 import io.whorl.api.Bucket;
-import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
-import io.whorl.api.Conflicts;
-import io.whorl.core.spi.Space;
-import io.whorl.core.spi.WriteBatch;
-import io.whorl.core.store.StoredReplicas;
-import io.whorl.core.store.layout.HealthMark;
-import io.whorl.core.store.layout.ReplicaKeys;
-import io.whorl.core.store.layout.StoredValueCodec;
-import io.whorl.storage.RocksOptions;
-import io.whorl.storage.RocksStorageEngine;
+import io.whorl.api.WhorlException;
+import io.whorl.storage.ClosedDirectory;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.TableProperties;
 
-/** The first node's database does not open, and has a write of which the other nodes know nothing. */
+/** Damages the table file with the values on nodes that have too few intact peers for a plain replacement. */
 @Tag("slow")
 class LastCopyTest {
-    private static final String LAST_KEY = "qZ7#last!Kx9";
-    private static final String REPLICATED = "a replicated value";
-    private static final String SIBLING = "one of two siblings";
-    private static final String OVERWRITTEN = "overwritten later";
-    private static final String EXPIRING = "expires within an hour";
 
-    private DiskCluster cluster;
-    private Path directory;
-    private long bucket;
+    private static final int KEYS = 400;
 
-    @BeforeEach
-    void start(@TempDir Path root) {
-        cluster = new DiskCluster(root);
-        cluster.bootstrap();
-        directory = cluster.directory(0);
-        new CheckedLoad(cluster, new SplittableRandom(1)).run(0, 30);
-        cluster.eventually("the bucket", () -> notes(0).get(LAST_KEY));
-        cluster.eventually("the bucket on the second node", () -> notes(1).get(LAST_KEY));
-        cluster.awaitReplicated();
-        bucket = cluster.node(0)
-                .protocol()
-                .state()
-                .orElseThrow()
-                .bucket("notes")
-                .orElseThrow()
-                .number();
-        cluster.stop(0);
-        flush();
+    private enum TablePart {
+        VALUES,
+        FILTER,
+        INDEX
     }
 
-    @AfterEach
-    void stop() {
-        cluster.close();
-    }
+    @TempDir
+    Path root;
 
-    @Test
-    void a_write_is_kept_whose_record_and_dot_the_only_other_replica_has_lost() throws IOException {
-        List<Path> replicatedTables = FileDamage.files(directory, ".*sst");
-        cluster.start(0);
-        cluster.awaitHealthy();
-        cluster.stop(2);
-        cluster.eventually("the write", () -> notes(0).put(LAST_KEY, 42));
-        cluster.stop(0);
-        flush();
-        loseNotesOfSecondNode(true);
-
-        replaceFirstNode();
-
-        assertKept();
-        assertThat(replicatedTables).isNotEmpty();
-        cluster.eventually(
-                "the space of the other files",
-                () -> assertThat(FileDamage.files(directory.resolve("damaged-1"), ".*sst"))
-                        .map(Path::getFileName)
-                        .doesNotContainAnyElementsOf(
-                                replicatedTables.stream().map(Path::getFileName).toList()));
-    }
-
-    @Test
-    void a_write_with_a_quorum_of_one_is_kept_that_another_node_has_passed_on() throws IOException {
-        cluster.stop(2);
-        notes(1).with(DiskCluster.ONE_COPY).put(LAST_KEY, 42);
-        cluster.start(0);
-        cluster.eventually(
-                "the repair",
-                () -> assertThat(FileDamage.files(directory, ".*\\.log")).anyMatch(LastCopyTest::hasLastKey));
-        cluster.stop(0);
-        loseNotesOfSecondNode(false);
-
-        replaceFirstNode();
-
-        assertKept();
-    }
-
-    @Test
-    void a_value_and_a_delete_are_kept_whose_tables_do_not_open() throws IOException {
-        cluster.start(0);
-        cluster.eventually("a write", () -> texts("carts").put("a", REPLICATED));
-        cluster.eventually("a write", () -> notes(0).put(LAST_KEY, 42));
-        cluster.awaitReplicated();
-        IntStream.of(1, 2).forEach(cluster::stop);
-        texts("carts").put("b", SIBLING);
-        notes(0).with(DiskCluster.ONE_COPY).delete(LAST_KEY);
-        cluster.stop(0);
-        flush();
-        for (Path table : FileDamage.files(directory, ".*sst")) {
-            FileDamage.TRUNCATED.inflict(table, Files.size(table) - 1);
+    @ParameterizedTest
+    @EnumSource(names = {"VALUES", "INDEX"})
+    void a_single_node_serves_everything_once_the_intact_file_is_back(TablePart part) throws Exception {
+        try (Whorl node = single()) {
+            IntStream.range(0, KEYS).forEach(key -> bucket(node).put(key, value(key)));
         }
+        Path table = largestTable(root);
+        byte[] intact = Files.readAllBytes(table);
+        damage(table, part);
 
-        replaceFirstNode();
-
-        awaitKept(SIBLING, LAST_KEY);
-        for (String name : List.of("carts", "notes")) {
-            cluster.eventually("the drop", () -> cluster.node(0).dropBucket(name));
+        // Each start adds a file, so that a compaction becomes due.
+        for (int start = 0; start < 5; start++) {
+            try (Whorl node = single()) {
+                assertThat(served(node)).isLessThan(KEYS);
+                await("the advice")
+                        .untilAsserted(
+                                () -> assertThat(node.status().purgeBlocked().orElse(""))
+                                        .contains("intact copy"));
+                node.bucket("other", Codec.int32(), Codec.int32()).put(start, start);
+            }
         }
-        cluster.eventually("the deletion", () -> FileDamage.assertGone(directory));
-    }
+        Files.write(table, intact);
 
-    @Test
-    void last_copies_are_kept_until_they_are_obsolete() throws IOException {
-        cluster.start(0);
-        cluster.eventually("the buckets", () -> {
-            cluster.node(0)
-                    .defineBucket(
-                            "flags",
-                            BucketOptions.builder()
-                                    .conflicts(Conflicts.LAST_WRITE_WINS)
-                                    .build());
-            cluster.node(0)
-                    .defineBucket(
-                            "sessions",
-                            BucketOptions.builder()
-                                    .expireAfter(Duration.ofHours(1))
-                                    .build());
-            List.of("carts", "flags", "sessions").forEach(name -> texts(name).put("a", REPLICATED));
-        });
-        cluster.awaitReplicated();
-        IntStream.of(1, 2).forEach(cluster::stop);
-        texts("carts").put("a", SIBLING);
-        texts("flags").put("a", OVERWRITTEN);
-        texts("sessions").put("a", EXPIRING);
-        cluster.stop(0);
-
-        replaceFirstNode();
-        awaitKept(SIBLING, OVERWRITTEN, EXPIRING);
-
-        cluster.eventually(
-                "newer values",
-                () -> List.of("carts", "flags").forEach(name -> texts(name).put("a", "newer")));
-        awaitKept(SIBLING, EXPIRING);
-
-        cluster.skipTime(Duration.ofHours(2));
-        cluster.eventually("the drop", () -> cluster.node(0).dropBucket("carts"));
-        cluster.stop(0); // A start ends the pause between two passes.
-        cluster.start(0);
-        cluster.eventually("the deletion", () -> FileDamage.assertGone(directory));
-        cluster.awaitHealthy();
-    }
-
-    /** Opening a database moves its write-ahead log to table files. */
-    private void flush() {
-        RocksStorageEngine.open(directory, RocksOptions.defaults()).close();
-    }
-
-    /** Leaves what the removal of damaged blocks does, or without a quarantine, what the drop of a former replica does. */
-    private void loseNotesOfSecondNode(boolean isQuarantined) {
-        cluster.stop(1);
-        try (RocksStorageEngine engine = RocksStorageEngine.open(cluster.directory(1), RocksOptions.defaults())) {
-            WriteBatch batch = new WriteBatch();
-            StoredReplicas.all(engine).stream()
-                    .filter(replica -> replica.bucket() == bucket)
-                    .forEach(replica -> {
-                        StoredReplicas.erase(replica, batch);
-                        if (isQuarantined) {
-                            batch.put(
-                                    Space.META,
-                                    ReplicaKeys.health(replica),
-                                    StoredValueCodec.sealHealth(HealthMark.unreadable("a test")));
-                        }
-                    });
-            engine.apply(batch);
+        try (Whorl node = single()) {
+            assertThat(served(node)).isEqualTo(KEYS);
+            await("compactions")
+                    .until(() -> FileDamage.files(root, "DAMAGED|REPAIR.*").isEmpty()
+                            && node.status().isHealthy());
         }
     }
 
-    private void replaceFirstNode() throws IOException {
-        FileDamage.OVERWRITTEN.inflict(
-                FileDamage.files(directory, "MANIFEST-.*").get(0), 10);
-        Path examinedLast = SelfReplacementTest.addDiscardableDatabase(directory);
-        IntStream.of(1, 2, 0).forEach(cluster::start);
-        cluster.awaitRebuiltWithLastCopies(0);
-        cluster.eventually(
-                "the cleanup", () -> assertThat(examinedLast.getParent()).doesNotExist());
+    @ParameterizedTest
+    @EnumSource(names = {"VALUES", "FILTER"})
+    void a_single_node_serves_the_rest_once_the_loss_is_accepted(TablePart part) throws Exception {
+        try (Whorl node = single()) {
+            IntStream.range(0, KEYS).forEach(key -> bucket(node).put(key, value(key)));
+        }
+        damage(largestTable(root), part);
+        int minServed = part == TablePart.FILTER ? KEYS : KEYS - 2;
+
+        try (Whorl node = single()) {
+            await("the remaining values").ignoreExceptions().untilAsserted(() -> {
+                node.acceptLoss("values", OptionalInt.empty());
+                assertThat(served(node)).isGreaterThanOrEqualTo(minServed);
+                assertThat(node.status().inDoubt()).isEmpty();
+                FileDamage.assertGone(root);
+            });
+            IntStream.range(0, KEYS).forEach(key -> bucket(node).put(key, value(key)));
+            assertThat(served(node)).isEqualTo(KEYS);
+        }
     }
 
-    private void assertKept() {
-        assertThat(cluster.call(() -> notes(0).get(LAST_KEY))).isEmpty();
-        awaitKept(LAST_KEY);
+    @ParameterizedTest
+    @EnumSource(names = {"VALUES", "FILTER"})
+    void two_damaged_nodes_of_three_recover(TablePart part) throws Exception {
+        try (DiskCluster cluster = new DiskCluster(root)) {
+            cluster.bootstrap();
+            IntStream.range(0, KEYS)
+                    .forEach(key -> cluster.eventually(
+                            "a put", () -> bucket(cluster.node(0)).put(key, value(key))));
+            cluster.awaitReplicated();
+            for (int node = 0; node < 2; node++) {
+                cluster.stop(node);
+                damage(largestTable(cluster.directory(node)), part);
+            }
+            IntStream.of(0, 1).forEach(cluster::start);
+
+            cluster.eventually("the recovery", () -> {
+                assertThat(List.of(served(cluster.node(0)), served(cluster.node(1))))
+                        .containsOnly(KEYS);
+                cluster.deleteDamagedFiles();
+                IntStream.of(0, 1).mapToObj(cluster::directory).forEach(FileDamage::assertGone);
+                cluster.assertHealthy();
+            });
+            cluster.stop(2);
+            cluster.eventually(
+                    "all values", () -> assertThat(served(cluster.node(0))).isEqualTo(KEYS));
+        }
     }
 
-    /** Waits until the files have exactly these of the test's keys and values. */
-    private void awaitKept(String... texts) {
-        cluster.eventually("the kept writes", () -> {
-            String kept = FileDamage.keptContent(directory);
-            assertThat(Stream.of(LAST_KEY, REPLICATED, SIBLING, OVERWRITTEN, EXPIRING)
-                            .filter(kept::contains))
-                    .containsExactlyInAnyOrder(texts);
-        });
+    private Whorl single() {
+        return Whorl.builder()
+                .dataDirectory(root)
+                .partitions(16)
+                .requestTimeout(Waits.LIMIT)
+                .start();
     }
 
-    private static boolean hasLastKey(Path file) {
-        return FileDamage.content(file).contains(LAST_KEY);
+    private static Path largestTable(Path directory) throws RocksDBException {
+        // A database does not open if the index or the filter of a file in level 0 is damaged.
+        new ClosedDirectory(directory).compact();
+        return FileDamage.files(directory, ".*sst").stream()
+                .max(Comparator.comparingLong(file -> file.toFile().length()))
+                .orElseThrow();
     }
 
-    private Bucket<String, String> texts(String name) {
-        return cluster.node(0).bucket(name, Codec.utf8(), Codec.utf8()).with(DiskCluster.ONE_COPY);
+    private static void damage(Path table, TablePart part) throws IOException, RocksDBException {
+        try (Options options = new Options();
+                SstFileReader reader = new SstFileReader(options)) {
+            reader.open(table.toString());
+            TableProperties sizes = reader.getTableProperties();
+            long offset = switch (part) {
+                case VALUES -> sizes.getDataSize() / 3;
+                case FILTER -> sizes.getDataSize() + 20;
+                case INDEX -> sizes.getDataSize() + sizes.getFilterSize() + sizes.getIndexSize() / 4;
+            };
+            FileDamage.OVERWRITTEN.inflict(table, offset);
+        }
     }
 
-    private Bucket<String, Integer> notes(int node) {
-        return cluster.node(node).bucket("notes", Codec.utf8(), Codec.int32());
+    private static int served(Whorl node) {
+        return (int) IntStream.range(0, KEYS).filter(key -> isServed(node, key)).count();
+    }
+
+    private static boolean isServed(Whorl node, int key) {
+        try {
+            return Arrays.equals(bucket(node).get(key).orElse(null), value(key));
+        } catch (WhorlException e) {
+            return false;
+        }
+    }
+
+    private static Bucket<Integer, byte[]> bucket(Whorl node) {
+        return node.bucket("values", Codec.int32(), Codec.bytes());
+    }
+
+    private static byte[] value(int key) {
+        byte[] value = new byte[4_000];
+        new SplittableRandom(key).nextBytes(value);
+        return value;
     }
 }

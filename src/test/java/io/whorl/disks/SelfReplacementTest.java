@@ -10,7 +10,6 @@ import io.whorl.api.StartFailedException;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.DataMessage;
-import io.whorl.core.message.MoveMessage;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.internal.HostOptions;
@@ -141,84 +140,26 @@ class SelfReplacementTest {
         awaitReplaced();
 
         assertThat(cluster.call(() -> notes().get(1))).contains(42);
-        assertThat(FileDamage.files(directory, "damaged-.*")).isEmpty();
     }
 
     @Test
-    void a_database_that_does_not_open_is_kept_if_it_alone_has_a_write() throws IOException {
+    void a_database_that_does_not_open_is_kept_whole() throws IOException {
         putOnFirstNodeAlone();
         cluster.stop(0);
         toggleDamage();
-        addDiscardableDatabase(directory);
+        List<String> before = contents(directory);
 
         IntStream.of(1, 2, 0).forEach(cluster::start);
+
         cluster.awaitRebuiltWithLastCopies(0);
-        cluster.eventually(
-                "the deletion", () -> assertThat(directory.resolve("damaged-0")).doesNotExist());
-
-        assertThat(FileDamage.files(directory.resolve("damaged-1"), ".*(sst|log)"))
-                .isNotEmpty();
-    }
-
-    @Test
-    void a_database_that_does_not_open_is_deleted_if_the_peers_have_received_its_writes() throws IOException {
-        putOnFirstNodeAlone();
-        IntStream.of(1, 2).forEach(cluster::start);
-        cluster.awaitReplicated();
-        cluster.stop(0);
-        toggleDamage();
-
-        cluster.start(0);
+        assertThat(contents(directory.resolve("damaged-1"))).isNotEmpty().isEqualTo(before);
         awaitReplaced();
-
-        assertThat(cluster.call(() -> notes().get(1))).contains(42);
     }
 
-    @Test
-    void a_damaged_database_is_kept_while_a_member_is_down() throws IOException {
-        cluster.stop(0);
-        cluster.stop(2);
-        Path damaged = addDiscardableDatabase(directory);
-        cluster.start(0);
-
-        // Each remainder is deleted in a later poll than the previous one, unless it appears within milliseconds.
-        for (int poll = 0; poll < 4; poll++) {
-            Path remainder = Files.createDirectory(directory.resolve("damaged-9"));
-            cluster.eventually("a poll", () -> assertThat(remainder).doesNotExist());
-        }
-        assertThat(damaged).exists();
-        assertThat(cluster.node(0).status().purgeBlocked().orElseThrow()).contains("damaged-0", "Start any member");
-
-        cluster.start(2);
-        cluster.eventually("the deletion", () -> assertThat(damaged).doesNotExist());
-    }
-
-    /** The newest database goes first. The node has listed its files when it asks for the seen-sets. */
-    @Test
-    void the_cleanup_continues_if_an_operator_takes_databases_away_during_a_pass(@TempDir Path elsewhere)
-            throws IOException {
-        cluster.stop(0);
-        List<String> taken = List.of("damaged-1", "damaged-2");
-        for (String name : taken) {
-            Path database = addDiscardableDatabase(directory);
-            Files.createFile(database.resolve("1.log"));
-            Files.move(database.getParent(), directory.resolve(name));
-        }
-        addDiscardableDatabase(directory);
-
-        cluster.start(0, message -> {
-            if (message instanceof MoveMessage.SeenSetsRequest) {
-                taken.forEach(name -> directory
-                        .resolve(name)
-                        .toFile()
-                        .renameTo(elsewhere.resolve(name).toFile()));
-            }
-            return true;
-        });
-
-        cluster.eventually("the deletion", () -> FileDamage.assertGone(directory));
-        assertThat(elsewhere.resolve("damaged-2/rocks/1.log")).exists();
-        cluster.awaitHealthy();
+    private static List<String> contents(Path directory) {
+        return FileDamage.files(directory, ".*(sst|log)|MANIFEST.*").stream()
+                .map(FileDamage::content)
+                .toList();
     }
 
     @Test
@@ -306,7 +247,6 @@ class SelfReplacementTest {
         awaitReplaced();
 
         assertThat(cluster.call(() -> notes().get(1))).contains(42);
-        assertThat(FileDamage.files(directory, "damaged-.*")).isEmpty();
     }
 
     private void putOnFirstNodeAlone() {
@@ -315,13 +255,6 @@ class SelfReplacementTest {
         cluster.stop(1);
         cluster.stop(2);
         notes().with(DiskCluster.ONE_COPY).put(1, 42);
-    }
-
-    /** The deletion of this database shows that the node has considered all others too. */
-    static Path addDiscardableDatabase(Path directory) throws IOException {
-        Path database = Files.createDirectories(directory.resolve("damaged-0/rocks"));
-        Files.copy(directory.resolve("rocks/REJOIN"), database.resolve("REJOIN"));
-        return database;
     }
 
     private Bucket<Integer, Integer> notes() {
@@ -349,8 +282,11 @@ class SelfReplacementTest {
     private void awaitReplaced() {
         cluster.eventually(
                 "a new id", () -> assertThat(cluster.node(0).nodeId()).isNotEqualTo(originalId));
-        cluster.awaitHealthy();
-        cluster.eventually("the deletion", () -> FileDamage.assertGone(directory));
+        cluster.eventually("the rebuild", () -> {
+            cluster.deleteDamagedFiles();
+            cluster.assertHealthy();
+            FileDamage.assertGone(directory);
+        });
         cluster.eventually("three copies", load::assertFullyReplicated);
         load.verify(0);
     }

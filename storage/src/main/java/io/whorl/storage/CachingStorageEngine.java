@@ -1,6 +1,7 @@
 package io.whorl.storage;
 
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageCache;
@@ -222,6 +223,11 @@ public final class CachingStorageEngine implements StorageEngine {
     @Override
     public List<ReplicaId> replicasWithLostEntries() {
         return engine.replicasWithLostEntries();
+    }
+
+    @Override
+    public LossConsent lossConsent() {
+        return engine.lossConsent();
     }
 
     @Override

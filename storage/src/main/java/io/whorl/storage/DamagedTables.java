@@ -1,10 +1,12 @@
 package io.whorl.storage;
 
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.storage.directory.BackgroundCheck;
 import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DirectoryLossSignal;
-import io.whorl.storage.files.FlippedBit;
+import io.whorl.storage.files.TableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,9 +16,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -28,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * {@linkplain TableRepair repairs} them on a thread of its own. RocksDB accepts no write once a compaction has met a
  * damaged block, even one whose keys were deleted long ago.
  *
- * <p>A block that cannot be removed may have just a {@link FlippedBit}. Any other damage is recorded in the
- * {@link DamageMarker}.
+ * <p>A repair loses entries, so it is postponed until the {@link DamageLedger} has the consent for all affected replicas. The
+ * database runs without compactions meanwhile. Damage that no repair can remove is recorded in the {@link DamageMarker}.
  */
 final class DamagedTables {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedTables.class);
@@ -50,8 +51,9 @@ final class DamagedTables {
     private final RepairInstaller installer;
     private final TableScrubber scrubber;
     private final BackgroundCheck thread;
-    private final Set<String> pending = ConcurrentHashMap.newKeySet();
-    private final Set<String> beyondRepair = ConcurrentHashMap.newKeySet();
+    private final StorageEngine engine;
+    private final DamageLedger ledger;
+    private final DamageMarker postponedMarker;
     private final Map<String, Integer> failedAttempts = new HashMap<>();
 
     /** How often a reported file was intact at a second read. */
@@ -64,7 +66,9 @@ final class DamagedTables {
             RocksHandles rocks,
             FreeSpaceGuard freeSpace,
             DirectoryLossSignal loss,
+            StorageEngine engine,
             RepairInstaller installer) {
+        this.engine = engine;
         this.rocks = rocks;
         this.freeSpace = freeSpace;
         this.loss = loss;
@@ -72,14 +76,18 @@ final class DamagedTables {
         this.scrubber = new TableScrubber(rocks);
         this.thread =
                 new BackgroundCheck("whorl-storage-scrub-" + directory.getFileName(), CHECK_INTERVAL, this::check);
+        this.ledger = new DamageLedger(thread::wake);
+        this.postponedMarker = DamageMarker.postponed(rocks.database());
     }
 
     /** @param isReadOnly see {@link StallAwareWriter#isReadOnlyForLackOfSpace} */
     void start(BooleanSupplier isReadOnly) {
         this.isReadOnly = isReadOnly;
         boolean isScrubOverdue = scrubber.isOverdue(Instant.now());
+        new DamageMarker(rocks.database()).table().ifPresent(ledger.beyondRepair::add);
+        postponedMarker.table().ifPresent(ledger.pending::add);
         thread.start();
-        if (new RepairedTables(rocks.database()).exist() || isScrubOverdue) {
+        if (new RepairedTables(rocks.database()).exist() || isScrubOverdue || isRepairPending()) {
             thread.wake();
         }
     }
@@ -87,11 +95,11 @@ final class DamagedTables {
     /** Waits for a running repair. Damage that has stopped the node is examined first, or it would stop the next start too. */
     void stop() {
         thread.stop();
-        for (String name : pending) {
+        for (String name : ledger.pending) {
             try {
                 Optional<LiveFileMetaData> table = loss.failure() == null ? rocks.table(name) : Optional.empty();
                 if (table.isPresent()) {
-                    correctBits(table.get())
+                    TableDamage.find(rocks, table.get())
                             .filter(damage -> !damage.isRemovable())
                             .ifPresent(damage -> condemn(name, damage.error().getMessage()));
                 }
@@ -103,9 +111,8 @@ final class DamagedTables {
 
     /** Takes note of any error. Returns true if its cause is damage whose repair will be tried. */
     boolean report(RocksDBException error) {
-        Optional<String> name =
-                TableDamage.tableOf(error, rocks.database()).filter(table -> !beyondRepair.contains(table));
-        if (name.isPresent() && pending.add(name.get())) {
+        Optional<String> name = TableDamage.tableOf(error, rocks).filter(table -> !ledger.beyondRepair.contains(table));
+        if (name.isPresent() && !ledger.postponed.containsKey(name.get()) && ledger.pending.add(name.get())) {
             LOG.warn("A table file is damaged: {}. Check the disk", error.getMessage());
             thread.wake();
         }
@@ -113,20 +120,48 @@ final class DamagedTables {
     }
 
     boolean isRepairPending() {
-        return !pending.isEmpty();
+        return !ledger.pending.isEmpty();
+    }
+
+    DamageLedger ledger() {
+        return ledger;
+    }
+
+    /** Examines the postponed files again, which reopens the database. Called when damage has made RocksDB reject a write. */
+    void onWriteRejected() {
+        if (ledger.pending.addAll(ledger.postponed.keySet())) {
+            thread.wake();
+        }
+    }
+
+    /** Returns what an operator can do about a damaged file that stays in the database. */
+    Optional<String> obstacle() {
+        return Stream.concat(ledger.beyondRepair.stream(), ledger.postponed.keySet().stream())
+                .findFirst()
+                .map(
+                        name -> rocks.database().resolve(name)
+                                + " is damaged, so the database cannot be compacted. Start any member that is down. If no member"
+                                + " has the data, stop the node and put an intact copy of the file back, or accept the loss (acceptLoss)");
     }
 
     /** Repairs the reported files, or else verifies those that are due. */
     void check() {
-        for (String name : List.copyOf(pending)) {
+        ledger.postponed.forEach((name, replicas) -> {
+            if (ledger.coversBlocks(replicas)) {
+                ledger.pending.add(name);
+            }
+        });
+        for (String name : List.copyOf(ledger.pending)) {
             if (loss.failure() != null || repairOrGiveUp(name)) {
-                pending.remove(name);
+                ledger.pending.remove(name);
                 failedAttempts.remove(name);
                 thread.wake(); // Another file may have waited for this one.
             }
         }
-        if (loss.failure() == null && pending.isEmpty()) {
-            new RepairedTables(rocks.database()).rewrite(rocks, freeSpace, this::report);
+        if (loss.failure() == null && ledger.pending.isEmpty()) {
+            if (rocks.isCompacting()) {
+                new RepairedTables(rocks.database()).rewrite(rocks, freeSpace, this::report);
+            }
             scrubber.scrub(Instant.now(), this::report);
             reopenIfReadOnly();
         }
@@ -149,7 +184,10 @@ final class DamagedTables {
         try {
             return repair(name);
         } catch (RocksDBException e) {
-            boolean isOlderTable = TableDamage.tableOf(e, rocks.database())
+            if (!rocks.isOpen()) {
+                return true; // The engine has reported why it could not reopen the database.
+            }
+            boolean isOlderTable = TableDamage.tableOf(e, rocks)
                     .filter(other -> !other.equals(name))
                     .isPresent();
             boolean isIoError = e.getStatus() != null && e.getStatus().getCode() == Status.Code.IOError;
@@ -170,7 +208,7 @@ final class DamagedTables {
         return true;
     }
 
-    /** Space or file descriptors may be short for a moment, and giving up costs a replica its intact entries too. */
+    /** Space or file descriptors may be short for a moment, and giving up leaves the replicas quarantined. */
     private boolean mayRetry(String name, Exception error) {
         LOG.warn("An attempt to repair {} failed: {}", rocks.database().resolve(name), error.toString());
         return failedAttempts.merge(name, 1, Integer::sum) < MAX_FAILED_ATTEMPTS;
@@ -179,13 +217,13 @@ final class DamagedTables {
     private boolean repair(String name) throws IOException, RocksDBException {
         Optional<LiveFileMetaData> table = rocks.table(name);
         if (table.isEmpty()) {
-            giveUp(name, "it is not part of the database");
-            return true;
+            // A compaction has replaced the file.
+            return install(name, Optional.empty());
         }
         if (!hasSpaceToReopen(0)) {
             return false;
         }
-        Optional<TableDamage> damage = correctBits(table.get());
+        Optional<TableDamage> damage = TableDamage.find(rocks, table.get());
         if (damage.isEmpty()) {
             return reopenForIntactFile(name);
         }
@@ -195,25 +233,32 @@ final class DamagedTables {
         if (!hasSpaceToReopen(table.get().size())) {
             return false;
         }
+        if (TableFile.hasIntactEntries(rocks.pathOf(table.get()))) {
+            new RepairedTables(rocks.database()).add(rocks.pathOf(table.get()));
+            return reopenForIntactFile(name);
+        }
         try (TableRepair repair = new TableRepair(
                 rocks, table.get(), RocksHandles.spaceOf(table.get()).orElseThrow())) {
-            return repair.prepare()
-                    ? hasSpaceToReopen(0) && installer.install(Optional.of(repair))
-                    : reopenForIntactFile(name);
+            if (!repair.prepare()) {
+                return reopenForIntactFile(name);
+            }
+            List<ReplicaId> replicas = repair.affectedReplicas(engine);
+            return hasSpaceToReopen(0)
+                    && (ledger.coversBlocks(replicas) ? install(name, Optional.of(repair)) : postpone(name, replicas));
         }
     }
 
-    /** Returns the damage that remains. */
-    private Optional<TableDamage> correctBits(LiveFileMetaData table) throws RocksDBException {
-        for (int corrections = 0; ; corrections++) {
-            Optional<TableDamage> damage = TableDamage.find(rocks, table);
-            if (damage.isEmpty()
-                    || damage.get().isRemovable()
-                    || corrections == StartupScrub.MAX_CORRECTIONS
-                    || !FlippedBit.correct(rocks.pathOf(table), damage.get().error())) {
-                return damage;
-            }
-        }
+    private boolean postpone(String name, List<ReplicaId> replicas) throws IOException, RocksDBException {
+        ledger.postponed.put(name, replicas);
+        postponedMarker.write(name);
+        return installer.install(Optional.empty());
+    }
+
+    /** Compactions resume with this call, unless another file has a marker. */
+    private boolean install(String name, Optional<TableRepair> repair) throws IOException, RocksDBException {
+        ledger.postponed.remove(name);
+        ledger.postponed.keySet().stream().findAny().ifPresentOrElse(postponedMarker::write, postponedMarker::delete);
+        return installer.install(repair);
     }
 
     private boolean reopenForIntactFile(String name) throws IOException, RocksDBException {
@@ -221,7 +266,7 @@ final class DamagedTables {
             giveUp(name, "its damage keeps returning, so the disk or the memory is unreliable");
             return true;
         }
-        boolean reopened = installer.install(Optional.empty());
+        boolean reopened = install(name, Optional.empty());
         falseAlarms.merge(name, reopened ? 1 : 0, Integer::sum);
         return reopened;
     }
@@ -234,15 +279,17 @@ final class DamagedTables {
 
     private void condemn(String name, String reason) {
         new DamageMarker(rocks.database()).write(name, reason);
-        beyondRepair.add(name);
+        ledger.beyondRepair.add(name);
+        ledger.postponed.remove(name);
     }
 
     /** Ends the attempts until the next start. */
     private void giveUp(String name, String reason) {
-        beyondRepair.add(name);
+        ledger.postponed.remove(name);
         if (Files.notExists(rocks.database().resolve(name))) {
             return; // A compaction has replaced the file.
         }
+        ledger.beyondRepair.add(name);
         LOG.error(
                 "{} cannot be repaired: {}. {}", rocks.database().resolve(name), reason, StorageException.REPLACE_NODE);
     }

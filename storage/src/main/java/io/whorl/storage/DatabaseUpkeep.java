@@ -49,6 +49,10 @@ final class DatabaseUpkeep implements AutoCloseable {
 
     void start() {
         dropped.reset();
+        if (!rocks.isCompacting()) {
+            freeSpace.onChecked(bytes -> {});
+            return;
+        }
         merges = new TieredCompactor(directory, rocks, freeSpace, loss, tiering).start();
         purges = new PurgeCompactor(directory, rocks, freeSpace, loss, dropped, PurgeDelay.DEFAULT, drainJournal);
         purges.onBlocked(failure -> onPurgeBlocked.accept(failure));

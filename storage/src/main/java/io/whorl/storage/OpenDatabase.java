@@ -10,11 +10,9 @@ import io.whorl.storage.directory.DurableMarker;
 import io.whorl.storage.directory.NativePath;
 import io.whorl.storage.directory.OpenMarker;
 import io.whorl.storage.directory.SyncedFiles;
-import io.whorl.storage.files.DatabaseFile;
 import io.whorl.storage.files.TableCompatibility;
 import io.whorl.storage.files.WalCompatibility;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -55,7 +53,6 @@ record OpenDatabase(
             TableCompatibility.check(data.database(), RocksDB.rocksdbVersion());
             NativePath nativePath = NativePath.of(absolute);
             resources.push(nativePath);
-            restoreDurableMarker(data, nativePath);
             RocksHandles rocks = openDatabase(data, nativePath, options, memory);
             resources.push(rocks);
             DurableMarker durableMarker = DurableMarker.open(data.durableMarker());
@@ -80,28 +77,10 @@ record OpenDatabase(
         }
     }
 
-    /**
-     * Replaces a missing or damaged marker. Any batch in the files may have been synced, so a recovery has to find them all.
-     * Otherwise RocksDB would silently drop those that follow a damaged one.
-     */
-    private static void restoreDurableMarker(DataDirectory data, NativePath nativePath) throws IOException {
-        if (DurableMarker.sequenceIn(data.durableMarker()).isPresent() || !Files.isDirectory(data.database())) {
-            return;
-        }
-        long written = DatabaseFile.lastSequenceIn(
-                nativePath.path().resolve(data.database().getFileName()));
-        if (written > 0) {
-            LOG.warn(
-                    "restoring {} from the database's files; this start cannot check whether the log has lost its end",
-                    data.durableMarker());
-            DurableMarker.restore(data.durableMarker(), written);
-        }
-    }
-
     private static RocksHandles openDatabase(
-            DataDirectory data, NativePath nativePath, RocksOptions options, RocksMemory memory) {
+            DataDirectory data, NativePath nativePath, RocksOptions options, RocksMemory memory) throws IOException {
         Path database = nativePath.path().resolve(data.database().getFileName());
-        boolean create = !Files.exists(data.durableMarker());
+        boolean create = data.isUnused();
         try {
             return StartupScrub.open(database, options, memory, create);
         } catch (RocksDBException e) {

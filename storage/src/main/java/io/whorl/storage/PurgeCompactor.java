@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -70,6 +71,7 @@ final class PurgeCompactor implements AutoCloseable {
     private final DroppedRanges dropped;
     private final PurgeSchedule schedule;
     private final TimeMarker marker;
+    private final WithheldSpace withheld;
     private final WritePacer pacer = new WritePacer();
 
     /** Deletes the journal's pages, which contain keys, and returns true on success. */
@@ -104,6 +106,7 @@ final class PurgeCompactor implements AutoCloseable {
         this.loss = loss;
         this.dropped = dropped;
         this.directory = directory;
+        this.withheld = new WithheldSpace(space.budget().compactionBytes() / 2);
         this.marker = new TimeMarker(rocks.database().resolve("PURGED"));
         this.schedule = new PurgeSchedule(delay, System.nanoTime(), marker.age());
         this.thread = new BackgroundCheck(
@@ -120,12 +123,29 @@ final class PurgeCompactor implements AutoCloseable {
     /** Returns why the last purge could not run. It is repeated as soon as there is space. */
     Optional<String> obstacle() {
         long bytes = requiredBytes;
+        if (bytes == 0 && withheld.isSuspended()) {
+            return Optional.of(describeSuspension());
+        }
         return bytes == 0 ? Optional.empty() : Optional.of(describeObstacle(bytes));
     }
 
     private String describeObstacle(long bytes) {
         return "deleted data cannot be removed from the files in " + directory + ", because that takes " + bytes
                 + " bytes of temporary space; free some space or enlarge the volume";
+    }
+
+    private String describeSuspension() {
+        return "deleted data cannot be removed from the files in " + directory
+                + ", because rewriting them frees no space; delete the snapshots of the volume, or free some space";
+    }
+
+    /** See {@link WithheldSpace}. A file that is deleted meanwhile counts twice rather than not at all. */
+    private long capacity() {
+        return Stream.ofNullable(rocks.database().toFile().listFiles())
+                        .flatMap(Arrays::stream)
+                        .mapToLong(File::length)
+                        .sum()
+                + space.spareBytes();
     }
 
     /** Called by a writer about once per megabyte, so that writes do not outrun the compactions that free space. */
@@ -190,7 +210,8 @@ final class PurgeCompactor implements AutoCloseable {
                 dropped.bytes(),
                 space.spareBytes(),
                 space.reserveBytes());
-        if (schedule.isDue(sample) || (requiredBytes > 0 && space.admitsPurge(requiredBytes))) {
+        boolean isDue = schedule.isDue(sample) || (requiredBytes > 0 && space.admitsPurge(requiredBytes));
+        if (withheld.isSuspended() ? withheld.mayResume(capacity(), sample.nanos(), sample.spareBytes() < 0) : isDue) {
             Instant start = Instant.now();
             urgentBytes = sample.isShortOfSpace() ? fileBytes : 0;
             boolean drained = space.admitsDelete() && drainJournal.getAsBoolean();
@@ -233,11 +254,18 @@ final class PurgeCompactor implements AutoCloseable {
                 return false;
             }
             requiredBytes = 0;
-            PurgePass pass = new PurgePass(rocks, space.budget().purgeSliceBytes(), dropped.places());
+            PurgePass pass = new PurgePass(rocks, sliceBytes(), dropped.places());
+            withheld.onPurgeStarted(capacity());
             for (PurgeSlice slice = nextOf(pass); slice != null; slice = nextOf(pass)) {
                 rocks.db().compactRange(rocks.families().get(slice.family()), slice.from(), slice.to(), compactOptions);
                 rewriteMovedFiles(slice);
+                if (space.spareBytes() < space.reserveBytes()
+                        && withheld.suspendIfLost(capacity(), System.nanoTime())) {
+                    LOG.warn("A purge is blocked: {}", describeSuspension());
+                    return false;
+                }
             }
+            withheld.onPurgeCompleted();
             LOG.debug("purged {} bytes in {} ms", bytes, (System.nanoTime() - startNanos) / 1_000_000);
             return true;
         } catch (RocksDBException e) {
@@ -251,6 +279,13 @@ final class PurgeCompactor implements AutoCloseable {
         boolean isShortOfSpace = space.spareBytes() < space.reserveBytes();
         urgentBytes = isShortOfSpace ? total(SST_BYTES_PROPERTY) : 0;
         return pass.next(isShortOfSpace).orElse(null);
+    }
+
+    /** If the disk could not hold a second copy of the files, a slice is small enough to be lost to a snapshot. */
+    private long sliceBytes() {
+        return space.hasSpaceFor(total(SST_BYTES_PROPERTY))
+                ? space.budget().purgeSliceBytes()
+                : space.budget().compactionBytes();
     }
 
     private long largestStepBytes() throws RocksDBException {

@@ -35,6 +35,7 @@ final class RepairPause {
 
     /** RocksDB has rejected a batch before logging it, because a compaction had found damage. */
     void awaitRepair(StorageException damage) {
+        damaged.onWriteRejected();
         long deadline = System.nanoTime() + REPAIR_TIMEOUT_NANOS;
         while (damaged.isRepairPending() && !guard.isClosed()) {
             if (repairOverdue || System.nanoTime() - deadline > 0) {

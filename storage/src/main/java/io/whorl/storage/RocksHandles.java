@@ -2,14 +2,12 @@ package io.whorl.storage;
 
 import io.whorl.core.spi.Space;
 import io.whorl.storage.RocksMemory.RocksMemoryLease;
-import io.whorl.storage.directory.DataDirectory;
+import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DiskBudget;
-import io.whorl.storage.directory.DurableMarker;
 import io.whorl.storage.files.ManifestSeal;
-import io.whorl.storage.files.RecoveryLinks;
-import io.whorl.storage.files.TableFile;
 import io.whorl.storage.files.WalCompatibility;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -71,6 +69,9 @@ final class RocksHandles implements AutoCloseable {
     /** The sequence number that {@link #reopen} has to recover. */
     private long sequenceAtClose;
 
+    private volatile boolean isCompacting;
+    private volatile RocksDBException reopenError;
+
     private RocksHandles(Path database, RocksOptions options, RocksMemory memory, boolean filtersLastLevel) {
         this.database = database;
         this.options = options;
@@ -111,10 +112,11 @@ final class RocksHandles implements AutoCloseable {
     /** Replaces all native objects, which no thread may be using. After a failure the database is closed, until a retry. */
     void reopen(boolean compacts) throws RocksDBException {
         closeUntilReopened();
-        openOrClose(false, compacts);
-        if (db.getLatestSequenceNumber() < sequenceAtClose) {
-            close();
-            throw new RocksDBException("the write-ahead log has lost batches");
+        try {
+            openOrClose(false, compacts);
+        } catch (RocksDBException e) {
+            reopenError = e;
+            throw e;
         }
     }
 
@@ -128,6 +130,16 @@ final class RocksHandles implements AutoCloseable {
 
     boolean isOpen() {
         return !resources.isEmpty();
+    }
+
+    /** Returns why {@link #reopen} has last failed. */
+    Optional<RocksDBException> reopenError() {
+        return Optional.ofNullable(reopenError);
+    }
+
+    /** A database with a {@link DamageMarker} is opened without compactions, because one that met the damage would end all writes. */
+    boolean isCompacting() {
+        return isCompacting;
     }
 
     private void openOrClose(boolean create, boolean compacts) throws RocksDBException {
@@ -158,22 +170,15 @@ final class RocksHandles implements AutoCloseable {
         for (Space space : SPACES) {
             descriptors.add(new ColumnFamilyDescriptor(familyName(space), register(settings.of(space))));
         }
-        descriptors.forEach(family -> family.getOptions().setDisableAutoCompactions(!compacts));
+        isCompacting = compacts && !DamageMarker.isAnyIn(database);
+        descriptors.forEach(family -> family.getOptions().setDisableAutoCompactions(!isCompacting));
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         ManifestSeal.check(database);
-        long durable = DurableMarker.sequenceIn(new DataDirectory(database.getParent()).durableMarker())
-                .orElse(0);
-        long required = Math.max(durable, sequenceAtClose);
-        try (RecoveryLinks links = new RecoveryLinks(database)) {
-            if (!links.coversAllFiles() && required > 0) {
-                requireRecoverable(required, dbOptions, descriptors);
-            }
-            db = register(RocksDB.open(dbOptions, database.toString(), descriptors, handles));
-            handles.forEach(this::register);
-            if (db.getLatestSequenceNumber() >= required) {
-                links.markComplete();
-            }
+        if (!create && Files.exists(database.resolve("CURRENT"))) {
+            RecoveryRehearsal.run(database, sequenceAtClose, dbOptions, descriptors);
         }
+        db = register(RocksDB.open(dbOptions, database.toString(), descriptors, handles));
+        handles.forEach(this::register);
         for (Space space : SPACES) {
             families[space.ordinal()] = handles.get(familyIndex(space));
         }
@@ -183,17 +188,6 @@ final class RocksHandles implements AutoCloseable {
         readOptions = register(new ReadOptions());
         nonBlockingWriteOptions = register(new WriteOptions().setNoSlowdown(true));
         blockingWriteOptions = register(new WriteOptions());
-    }
-
-    /** Rehearses the recovery in read-only mode, which deletes no file. That takes about as long as the recovery itself. */
-    private void requireRecoverable(long sequence, DBOptions dbOptions, List<ColumnFamilyDescriptor> descriptors)
-            throws RocksDBException {
-        // Closing the database closes the handles of its column families too.
-        try (RocksDB rehearsal = RocksDB.openReadOnly(dbOptions, database.toString(), descriptors, new ArrayList<>())) {
-            if (rehearsal.getLatestSequenceNumber() < sequence) {
-                throw TableFile.corruption("the log or the manifest has lost batches that had been synced");
-            }
-        }
     }
 
     private DBOptions dbOptions(DiskBudget disk, RocksMemoryLease lease, boolean create) {

@@ -1,6 +1,7 @@
 package io.whorl.storage;
 
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
@@ -24,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
@@ -85,7 +87,7 @@ public final class RocksStorageEngine implements StorageEngine {
         this.freeSpace = database.freeSpace();
         this.loss = database.loss();
         this.admission = new BatchAdmission(rocks, freeSpace);
-        this.damaged = new DamagedTables(directory, rocks, freeSpace, loss, this::install);
+        this.damaged = new DamagedTables(directory, rocks, freeSpace, loss, this, this::install);
         this.errors = new StorageErrorTranslator(directory, damaged::report);
         this.writer = new StallAwareWriter(rocks, freeSpace, errors);
         this.journal = openJournal();
@@ -187,12 +189,20 @@ public final class RocksStorageEngine implements StorageEngine {
 
     @Override
     public Optional<String> purgeObstacle() {
-        return upkeep.purgeObstacle();
+        return damaged.obstacle().or(upkeep::purgeObstacle);
     }
 
     @Override
     public List<ReplicaId> replicasWithLostEntries() {
-        return fence.replicas();
+        return Stream.concat(fence.replicas().stream(), damaged.ledger().postponedReplicas())
+                .sorted()
+                .distinct()
+                .toList();
+    }
+
+    @Override
+    public LossConsent lossConsent() {
+        return damaged.ledger();
     }
 
     /** Free space is not sufficient: after RocksDB has failed to write a file, it needs much more to resume. */

@@ -62,7 +62,7 @@ final class StallAwareWriter {
             } catch (RocksDBException e) {
                 if (!isStall(e)) {
                     failed = true;
-                    ranOutOfSpace |= e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace;
+                    ranOutOfSpace = ranOutOfSpace || errors.isLackOfSpace(e);
                     throw e;
                 }
                 boolean stopped = rocks.db().getLongProperty(STOPPED) != 0;
@@ -71,6 +71,7 @@ final class StallAwareWriter {
                 boolean idle = !busy && (stuck || System.nanoTime() - lastBusyNanos > IDLE_NANOS);
                 if (stopped && (idle || !freeSpace.isAmple()) && rocks.db().getLongProperty(ERRORS) > 0) {
                     stuck = true;
+                    ranOutOfSpace = true;
                     failed = true;
                     throw errors.diskFull("writing the engine's files", e);
                 }

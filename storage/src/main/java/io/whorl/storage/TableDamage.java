@@ -1,14 +1,12 @@
 package io.whorl.storage;
 
 import io.whorl.core.spi.Space;
-import io.whorl.storage.files.FlippedBit;
+import io.whorl.storage.directory.ReadErrors;
 import io.whorl.storage.files.TableFile;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 
@@ -16,7 +14,8 @@ import org.rocksdb.RocksDBException;
  * The first damage in a table file.
  *
  * @param error RocksDB's report, which names the file
- * @param isRemovable true for a data block whose entries the peers can restore, which is left to a {@link TableRepair}
+ * @param isRemovable true for a data block whose entries the peers can restore, which is left to a {@link TableRepair},
+ *     and for a filter, which a compaction builds again
  */
 record TableDamage(RocksDBException error, boolean isRemovable) {
     private static final Pattern TABLE_NAME = Pattern.compile("\\d+\\.sst\\b");
@@ -28,16 +27,25 @@ record TableDamage(RocksDBException error, boolean isRemovable) {
     }
 
     /** Like {@link #tableOf(RocksDBException)}, but searches the database for damage that RocksDB reports without a name. */
-    static Optional<String> tableOf(RocksDBException error, Path database) {
-        if (!TableFile.isCorruption(error)) {
+    static Optional<String> tableOf(RocksDBException error, RocksHandles rocks) {
+        if (!TableFile.isCorruption(error) || !rocks.isOpen()) {
             return Optional.empty();
         }
         return tableOf(error)
-                .or(() -> Stream.ofNullable(database.toFile().list())
-                        .flatMap(Arrays::stream)
-                        .filter(TABLE_NAME.asMatchPredicate())
-                        .filter(name -> FlippedBit.hasDamagedProperties(database.resolve(name)))
+                .or(() -> rocks.db().getLiveFilesMetaData().stream()
+                        .map(rocks::pathOf)
+                        .filter(TableDamage::failsToOpen)
+                        .map(table -> table.getFileName().toString())
                         .findAny());
+    }
+
+    private static boolean failsToOpen(Path table) {
+        try {
+            new TableFile(table).close();
+            return false;
+        } catch (RocksDBException e) {
+            return TableFile.isCorruption(e);
+        }
     }
 
     /** Returns false for the meta space and the journal, which hold votes, promises and other state of this node alone. */
@@ -48,7 +56,7 @@ record TableDamage(RocksDBException error, boolean isRemovable) {
     /**
      * Reads a whole file, and returns empty if it is intact.
      *
-     * @throws RocksDBException on an I/O error, also if a compaction has deleted the file
+     * @throws RocksDBException on another I/O error, also if a compaction has deleted the file
      */
     static Optional<TableDamage> find(RocksHandles rocks, LiveFileMetaData table) throws RocksDBException {
         Path path = rocks.pathOf(table);
@@ -58,14 +66,17 @@ record TableDamage(RocksDBException error, boolean isRemovable) {
             file.verify();
             return Optional.empty();
         } catch (RocksDBException e) {
-            if (!TableFile.isCorruption(e)) {
+            boolean isUnreadable = ReadErrors.isFailedRead(e);
+            if (!TableFile.isCorruption(e) || (isUnreadable && !ReadErrors.repeats(e, rocks.database()))) {
                 throw e;
             }
             Matcher block = TableFile.MISMATCH.matcher(String.valueOf(e.getMessage()));
-            boolean isData = block.find() && Long.parseLong(block.group(3)) < dataBytes;
+            // A failed read may span many blocks, so only the repair finds out which of them are damaged.
+            boolean isData = isUnreadable ? dataBytes > 0 : block.find() && Long.parseLong(block.group(3)) < dataBytes;
             RocksDBException named =
                     tableOf(e).isPresent() ? e : new RocksDBException(e.getMessage() + " in " + path, e.getStatus());
-            return Optional.of(new TableDamage(named, isData && peersCanRestore(table)));
+            return Optional.of(
+                    new TableDamage(named, (isData || TableFile.hasIntactEntries(path)) && peersCanRestore(table)));
         }
     }
 }

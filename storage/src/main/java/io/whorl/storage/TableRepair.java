@@ -6,8 +6,10 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch.PutEntry;
 import io.whorl.core.store.StoredReplicas;
 import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.storage.directory.DataDirectory;
+import io.whorl.storage.directory.ReadErrors;
+import io.whorl.storage.directory.SetAsideDatabases;
 import io.whorl.storage.directory.SyncedFiles;
-import io.whorl.storage.files.DatabaseFile;
 import io.whorl.storage.files.TableFile;
 import io.whorl.storage.files.TableFile.KeySpan;
 import java.io.IOException;
@@ -31,7 +33,8 @@ import org.slf4j.LoggerFactory;
  *   <li>The lost entries may have overwritten or deleted values in older files, which must not come back. Those are among
  *       the keys of the older files that the database cannot read. One synced batch deletes these keys, and quarantines
  *       every replica that may have had a lost entry.
- *   <li>The copy replaces the file, and is rewritten ({@link RepairedTables}).
+ *   <li>The copy replaces the file, and is rewritten ({@link RepairedTables}). The original stays in {@link SetAsideDatabases},
+ *       because the peers may lack a write of its damaged blocks.
  * </ol>
  *
  * <p>After a crash before the last step, the damage is found and repaired again.
@@ -39,6 +42,7 @@ import org.slf4j.LoggerFactory;
 final class TableRepair implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TableRepair.class);
     private static final byte[] NO_BYTES = {};
+    private static final String COPY = "REPAIR-COPY";
 
     private final RocksHandles rocks;
     private final LiveFileMetaData table;
@@ -52,17 +56,17 @@ final class TableRepair implements AutoCloseable {
         this.table = table;
         this.space = space;
         this.file = rocks.pathOf(table);
-        this.copy = file.resolveSibling(DatabaseFile.REPAIR_COPY);
+        this.copy = file.resolveSibling(COPY);
     }
 
     /** Deletes the copy that a crash has left. It takes the space that the next repair needs, and is never purged. */
     static void deleteCopy(Path database) throws IOException {
-        Files.deleteIfExists(database.resolve(DatabaseFile.REPAIR_COPY));
+        Files.deleteIfExists(database.resolve(COPY));
     }
 
     /** Makes the copy, while the database is in use. Returns false if the file is not damaged. */
     boolean prepare() throws IOException, RocksDBException {
-        Files.copy(file, copy, StandardCopyOption.REPLACE_EXISTING);
+        ReadErrors.copyReadable(file, copy);
         try (TableFile repaired = new TableFile(copy);
                 TableFile damaged = new TableFile(file)) {
             repaired.emptyDamagedBlocks();
@@ -79,6 +83,15 @@ final class TableRepair implements AutoCloseable {
                 || ReplicaKeys.replicaOf(span.last()).isPresent();
     }
 
+    /** Returns the replicas that may lose entries. Anti-entropy delivers the writes of lost hints. */
+    List<ReplicaId> affectedReplicas(StorageEngine engine) {
+        return space == Space.HINTS
+                ? List.of()
+                : StoredReplicas.all(engine).stream()
+                        .filter(replica -> isAffected(replica) && !hasOnlyRegisters(engine, replica))
+                        .toList();
+    }
+
     /** Replaces the file. No other thread may use the database, which must not compact and must be reopened afterwards. */
     void install(StorageEngine engine, LossFence fence) throws IOException, RocksDBException {
         if (rocks.table(file.getFileName().toString()).isEmpty()) {
@@ -92,13 +105,8 @@ final class TableRepair implements AutoCloseable {
                 LOG.warn("A damaged block of {} is readable again, and is kept. Check the disk and the memory", file);
                 return;
             }
-            // Anti-entropy delivers the writes of lost hints.
-            List<ReplicaId> replicas = space == Space.HINTS
-                    ? List.of()
-                    : StoredReplicas.all(engine).stream()
-                            .filter(replica -> isAffected(replica) && !hasOnlyRegisters(engine, replica))
-                            .toList();
-            for (ReplicaId replica : replicas) {
+            new SetAsideDatabases(new DataDirectory(rocks.database().getParent())).keepTable(file);
+            for (ReplicaId replica : affectedReplicas(engine)) {
                 PutEntry mark = LossFence.quarantine(replica, reason);
                 batch.put(rocks.family(Space.META), mark.key(), mark.value());
                 batch.delete(rocks.family(Space.META), ReplicaKeys.origin(replica));

@@ -7,8 +7,10 @@ import io.whorl.storage.directory.DurableMarker;
 import io.whorl.storage.directory.StorageErrorTranslator;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
 
 /** Syncs the write-ahead log (WAL) on the thread of a {@link GroupSync}, and records how far it is durable. */
 final class WalSyncer {
@@ -82,10 +84,14 @@ final class WalSyncer {
     }
 
     StorageException reopenFailure() {
-        return new StorageException(
-                StorageErrorType.IO,
-                "the database in " + directory
-                        + " could not be reopened to repair a damaged file. Check the log and the disk, and restart the node");
+        Optional<RocksDBException> cause = rocks.reopenError();
+        return cause.filter(errors::isLackOfSpace)
+                .map(full -> errors.fatalLackOfSpace("reopening the database", full))
+                .orElseGet(() -> new StorageException(
+                        StorageErrorType.IO,
+                        "the database in " + directory + " could not be reopened"
+                                + cause.map(error -> ": " + error.getMessage()).orElse("")
+                                + ". Check the log and the disk, and restart the node"));
     }
 
     /**
@@ -113,9 +119,22 @@ final class WalSyncer {
             }
             position = applied;
         } catch (RocksDBException e) {
-            throw errors.translateSync("syncing the write-ahead log", e);
+            RocksDBException cause = writeError().orElse(e);
+            throw errors.isLackOfSpace(cause)
+                    ? errors.fatalLackOfSpace("syncing the write-ahead log", cause)
+                    : errors.translateSync("syncing the write-ahead log", e);
         } catch (IOException e) {
             throw errors.translateSync("updating the DURABLE file", e);
+        }
+    }
+
+    /** After a failed write, a sync reports only a "previous error". A further write reports which one. */
+    private Optional<RocksDBException> writeError() {
+        try (WriteBatch empty = new WriteBatch()) {
+            rocks.db().write(rocks.nonBlockingWriteOptions(), empty);
+            return Optional.empty();
+        } catch (RocksDBException e) {
+            return Optional.of(e);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.whorl.storage;
 
 import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBugs;
@@ -57,10 +56,9 @@ class DamagedReplicaTest {
             Replica replica = open(engine, 2);
             assertThat(read(replica)).isLessThan(KEYS);
             cursor.close();
+            engine.lossConsent().setAccepted(ID, true);
             assertThat(replica.health()).isEqualTo(ReplicaHealth.UNREADABLE);
-            await("the repair of the file")
-                    .until(() -> engine.replicasWithLostEntries().contains(ID));
-            assertThatThrownBy(() -> replica.maintenance().salvage(100)).hasMessageContaining("blocks were removed");
+            await("the repair of the file").until(() -> !engine.lossConsent().delaysSalvage(ID));
             while (replica.maintenance().salvage(100)) {
                 assertThat(replica.quarantineReason()).isPresent();
             }

@@ -9,6 +9,7 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.support.SmallVolume;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.RocksDBException;
 
 /** Fills a real volume in a child process, and checks that the engine makes room by itself. */
 @Tag("slow")
@@ -32,7 +34,7 @@ class FullVolumeTest {
     private static final int VALUES = (VOLUME_MIB << 20) / VALUE_BYTES * 3 / 4;
 
     @ParameterizedTest
-    @ValueSource(strings = {"deletes", "drops", "foreign-file", "no-byte-left"})
+    @ValueSource(strings = {"deletes", "drops", "foreign-file", "no-byte-left", "snapshot"})
     void a_full_volume_accepts_puts_again(String scenario, @TempDir Path volume) throws Exception {
         Process process = StorageProcess.start(
                 FullVolumeTest.class, SmallVolume.mountedAt(volume, VOLUME_MIB), List.of(), scenario, volume);
@@ -40,15 +42,19 @@ class FullVolumeTest {
         assertThat(process.waitFor()).as(output).isZero();
     }
 
-    public static void main(String[] arguments) throws IOException {
+    public static void main(String[] arguments) throws IOException, RocksDBException {
         System.setErr(System.out);
         Path volume = Path.of(arguments[1]);
+        if (arguments[0].equals("snapshot")) {
+            writeCompactedFiles(volume.resolve("data"));
+        }
         try (StorageEngine engine = RocksStorageEngine.open(volume.resolve("data"), RocksOptions.defaults())) {
             switch (arguments[0]) {
                 case "deletes" -> deleteKeys(engine);
                 case "drops" -> dropRanges(engine);
                 case "foreign-file" -> blockPurge(engine, volume.resolve("foreign"));
                 case "no-byte-left" -> failLogAndFlush(engine, volume.resolve("foreign"));
+                case "snapshot" -> purgeUnderSnapshot(engine, volume);
                 default -> throw new IllegalArgumentException(arguments[0]);
             }
         }
@@ -89,6 +95,44 @@ class FullVolumeTest {
         Files.delete(foreign);
         putWhenAccepted(engine, 0);
         await("the purge").until(() -> engine.purgeObstacle().isEmpty());
+    }
+
+    /** Leaves RocksDB no compaction of its own, which would take space under a snapshot too. */
+    private static void writeCompactedFiles(Path directory) throws RocksDBException {
+        try (StorageEngine engine = RocksStorageEngine.open(directory, RocksOptions.defaults())) {
+            for (int i = 0; i < VALUES / 2; i++) {
+                putWhenAccepted(engine, i);
+            }
+        }
+        try (RocksHandles rocks =
+                RocksHandles.open(directory.resolve("rocks"), RocksOptions.defaults(), RocksMemory.defaults(), false)) {
+            rocks.db().compactRange(rocks.family(Space.RECORDS));
+        }
+    }
+
+    /** Hard links keep the space of the table files, as a snapshot does. */
+    private static void purgeUnderSnapshot(StorageEngine engine, Path volume) throws IOException {
+        int stored = VALUES / 2;
+        for (int i = 0; i < 64; i++) {
+            putWhenAccepted(engine, stored + i);
+        }
+        engine.checkpoint(volume.resolve("snapshot").toString());
+        try (var out = Files.newOutputStream(volume.resolve("foreign"))) {
+            while (volume.toFile().getUsableSpace() > 15 << 20) {
+                out.write(new byte[32 << 10]);
+            }
+        }
+
+        await("the suspension")
+                .untilAsserted(
+                        () -> assertThat(engine.purgeObstacle().orElse("")).contains("snapshots"));
+        assertThat(volume.toFile().getUsableSpace()).isGreaterThan(1 << 20);
+
+        for (File file : volume.resolve("snapshot/rocks").toFile().listFiles()) {
+            Files.delete(file.toPath());
+        }
+        await("the purge").until(() -> engine.purgeObstacle().isEmpty());
+        putWhenAccepted(engine, 0);
     }
 
     /** The first write after a full memtable starts a new log and a flush. RocksDB does not resume if both fail. */

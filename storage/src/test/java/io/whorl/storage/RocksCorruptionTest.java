@@ -10,16 +10,13 @@ import io.whorl.core.spi.StorageEngine.PreviousShutdown;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
-import io.whorl.storage.files.DatabaseFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -127,10 +124,10 @@ class RocksCorruptionTest {
         }
     }
 
-    /** A second fault, which takes away one of the means by which a start protects its files. */
+    /** A second fault, which a start has to cope with too. */
     private enum FurtherFault {
         NONE,
-        NO_HARD_LINKS,
+        LINKS_OF_A_KILLED_START,
         DAMAGED_MARKER,
         MISSING_MARKER
     }
@@ -140,23 +137,24 @@ class RocksCorruptionTest {
             flip(pristine.resolve("DURABLE"), 5);
         } else if (fault == FurtherFault.MISSING_MARKER) {
             Files.delete(pristine.resolve("DURABLE"));
-        } else if (fault == FurtherFault.NO_HARD_LINKS) {
-            // Linking fails if another file has the link's name.
-            for (Path file : DatabaseFile.list(pristine.resolve("rocks"))) {
-                Files.createFile(file.resolveSibling("unrecovered-" + file.getFileName()));
-            }
+        } else if (fault == FurtherFault.LINKS_OF_A_KILLED_START) {
+            Path log = largestWal(pristine);
+            Files.copy(log, log.resolveSibling("unrecovered-" + log.getFileName()));
         }
     }
 
     @ParameterizedTest
     @EnumSource
     void failed_starts_keep_the_batches_that_follow_a_damaged_one(FurtherFault fault) throws Exception {
-        flip(largestWal(pristine), 1_000);
+        Path log = largestWal(pristine);
+        flip(log, 1_000);
         inject(fault);
-        assertThat(assertOpenFails(pristine)).hasMessageContaining("synced");
-        assertThat(assertOpenFails(pristine)).hasMessageContaining("synced");
 
-        assertThat(countKeysInFiles(pristine)).isEqualTo(ENTRIES - 1);
+        assertOpenFails(pristine);
+        assertOpenFails(pristine);
+
+        flip(log, 1_000);
+        assertPristine(pristine);
     }
 
     @ParameterizedTest
@@ -178,28 +176,15 @@ class RocksCorruptionTest {
         } finally {
             open.close();
         }
+        byte[] intact = Files.readAllBytes(manifest);
         truncate(manifest, Files.size(manifest) - sealedBytes);
         inject(fault);
 
-        assertThat(assertOpenFails(pristine)).hasMessageContaining("synced");
-
-        assertThat(countKeysInFiles(pristine)).isEqualTo(ENTRIES + 1);
-        assertThat(DatabaseFile.list(database))
-                .filteredOn(file ->
-                        file.toString().endsWith(".sst") && file.toFile().length() > 0)
-                .as("each table once")
-                .hasSize(2);
-    }
-
-    private static int countKeysInFiles(Path directory) throws IOException {
-        Set<ByteBuffer> keys = new HashSet<>();
-        for (Path file : DatabaseFile.list(directory.resolve("rocks"))) {
-            DatabaseFile.reduce(file, (space, key, value) -> {
-                keys.add(ByteBuffer.wrap(key));
-                return false;
-            });
+        assertThat(assertOpenFails(pristine)).hasMessageMatching(".*(synced|Missing WAL).*");
+        Files.write(manifest, intact);
+        try (StorageEngine engine = open(pristine)) {
+            assertThat(engine.get(Space.RECORDS, StorageProcess.key(ENTRIES))).isEqualTo(value(0));
         }
-        return keys.size();
     }
 
     @ParameterizedTest
@@ -298,6 +283,31 @@ class RocksCorruptionTest {
         Path directory = copy();
         Files.delete(onlyFile(directory, ".sst"));
         assertThat(assertOpenFails(directory)).isNotNull();
+    }
+
+    @Test
+    void detects_a_missing_file_among_more_than_rocksdb_opens_in_advance() throws Exception {
+        List<Path> tables;
+        try (RocksHandles rocks = RocksHandles.open(
+                        pristine.resolve("rocks"), RocksOptions.defaults(), RocksMemory.defaults(), false);
+                FlushOptions flush = new FlushOptions()) {
+            rocks.reopen(false);
+            for (int i = 0; i < 20; i++) {
+                rocks.db().put(rocks.family(Space.RECORDS), StorageProcess.key(i), value(i));
+                rocks.db().flush(flush, rocks.family(Space.RECORDS));
+            }
+            tables = rocks.db().getLiveFilesMetaData().stream()
+                    .map(rocks::pathOf)
+                    .toList();
+        }
+
+        for (Path table : tables) {
+            Path away = Files.move(table, temporary.resolve("away"));
+            assertThat(assertOpenFails(pristine))
+                    .hasMessageContaining(table.getFileName().toString());
+            Files.move(away, table);
+        }
+        assertPristine(pristine);
     }
 
     @Test

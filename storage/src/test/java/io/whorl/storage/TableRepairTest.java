@@ -12,6 +12,7 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.layout.StoredValueCodec;
+import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import io.whorl.storage.files.TableFile;
 import java.io.IOException;
@@ -137,6 +138,46 @@ class TableRepairTest {
     }
 
     @Test
+    void marks_damaged_metadata_while_the_damage_lasts() throws Exception {
+        space = Space.META;
+        writeFiles();
+        Path file = flip(150, NEW);
+        DamageMarker marker = new DamageMarker(file.getParent());
+        open().close();
+        assertThat(marker.table()).contains(file.getFileName().toString());
+
+        Files.write(file, beforeFlip);
+        open().close();
+        assertThat(marker.table()).isEmpty();
+    }
+
+    @Test
+    void leaves_the_file_alone_and_accepts_writes_until_every_affected_replica_may_lose_entries() throws Exception {
+        writeFiles();
+        flip(50, NEW);
+        Path file = flip(250, NEW);
+        byte[] damaged = Files.readAllBytes(file);
+        try (StorageEngine engine = openWithoutPeers()) {
+            engine.lossConsent().setAccepted(replica(50), true);
+            await("a compaction").until(() -> {
+                causeFlush(engine);
+                return engine.purgeObstacle().isPresent();
+            });
+            for (int i = 0; i < 10; i++) {
+                causeFlush(engine);
+            }
+            assertThat(engine.replicasWithLostEntries()).containsExactly(replica(50), replica(250));
+            assertThat(file).hasBinaryContent(damaged);
+
+            engine.lossConsent().setAccepted(replica(250), true);
+            awaitGone(file);
+            assertThat(engine.purgeObstacle()).isEmpty();
+            assertThat(directory.resolve("damaged-1/repaired-tables").resolve(file.getFileName()))
+                    .hasBinaryContent(damaged);
+        }
+    }
+
+    @Test
     void the_scrubber_makes_up_for_the_time_in_which_the_node_was_down() throws Exception {
         writeFiles();
         Path file = flip(150, OLD);
@@ -237,7 +278,12 @@ class TableRepairTest {
         try (RocksHandles rocks = openHandles();
                 TableFile table = new TableFile(file)) {
             DamagedTables damaged = new DamagedTables(
-                    directory, rocks, new FreeSpaceGuard(directory, 0), new DirectoryLossSignal(), repair -> {
+                    directory,
+                    rocks,
+                    new FreeSpaceGuard(directory, 0),
+                    new DirectoryLossSignal(),
+                    new HeapStorageEngine(),
+                    repair -> {
                         if (attempts.incrementAndGet() == 1) {
                             throw new IOException("No space left on device");
                         }
@@ -350,6 +396,12 @@ class TableRepairTest {
     }
 
     private StorageEngine open() {
+        StorageEngine engine = openWithoutPeers();
+        engine.lossConsent().setRestorable(replica -> true);
+        return engine;
+    }
+
+    private StorageEngine openWithoutPeers() {
         return RocksStorageEngine.open(directory, RocksOptions.defaults(), memory);
     }
 

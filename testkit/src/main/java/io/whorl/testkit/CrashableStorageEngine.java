@@ -1,6 +1,7 @@
 package io.whorl.testkit;
 
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageCache;
@@ -56,6 +57,11 @@ final class CrashableStorageEngine implements StorageEngine {
     @Override
     public List<ReplicaId> replicasWithLostEntries() {
         return disk.replicasWithLostEntries();
+    }
+
+    @Override
+    public LossConsent lossConsent() {
+        return disk.lossConsent();
     }
 
     @Override

@@ -378,6 +378,11 @@ public final class DataReportExchange {
         return survey;
     }
 
+    /** Returns a survey for a further caller. Each poll uses up the reports, so two callers would starve each other. */
+    public ReplicaSurvey newSurvey() {
+        return new ReplicaSurvey(context, outbox, this);
+    }
+
     /** Drops what is known about a node that is neither a member nor connected. */
     void forget(NodeId node) {
         responses.remove(node);

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Asks the reachable members whether their replicas are intact, before a damaged database is given up. The cluster state
+ * Asks the reachable members whether their replicas are intact, before damaged data is given up. The cluster state
  * shows only which replicas exist. The caller polls on the cluster lane, and each call requests reports for a later one.
  *
  * <p>Only the partitions of the damaged node matter, so that unrelated damage does not delay its replacement.
@@ -50,6 +50,32 @@ public final class ReplicaSurvey {
     public boolean arePeersIntact() {
         return poll().filter(responses -> findDamaged(responses, context.id()).isEmpty())
                 .isPresent();
+    }
+
+    /** Returns a test for the replicas that enough responding peers can refill, one of which is intact. The test is thread-safe. */
+    public Predicate<ReplicaId> restorableReplicas() {
+        Map<NodeId, DataReport> responses = poll().orElse(Map.of());
+        return replica -> isRestorable(replica, context.newestState(), responses);
+    }
+
+    private boolean isRestorable(ReplicaId replica, ClusterState state, Map<NodeId, DataReport> responses) {
+        Optional<BucketDefinition> bucket = state.bucket(replica.bucket());
+        if (bucket.isEmpty()) {
+            return true; // A dropped bucket needs no entry.
+        }
+        ReplicaSlots slots = state.slots(bucket.get(), replica.partition());
+        List<DataReport> peers = slots.readers().stream()
+                .filter(reader -> !reader.equals(context.id()) && responses.containsKey(reader))
+                .map(responses::get)
+                .toList();
+        return peers.size() >= slots.sourcesForCatchUp(context.id())
+                && peers.stream().anyMatch(report -> isIntact(replica, report));
+    }
+
+    private static boolean isIntact(ReplicaId replica, DataReport report) {
+        return report.damage()
+                .map(damage -> !damage.damaged().contains(replica))
+                .orElse(report.incompleteReplicas() == 0);
     }
 
     /**

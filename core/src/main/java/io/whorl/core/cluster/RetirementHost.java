@@ -38,7 +38,6 @@ import java.util.Queue;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -196,7 +195,7 @@ final class RetirementHost implements RetirementContext {
                 request.freeze() != 0 && freeze.orElseThrow().contains(context.incarnation());
         queryShards(shard -> shard.retirement.report(request.freeze(), request.incarnations()), parts -> {
             List<ReplicaFingerprint> fingerprints = new ArrayList<>();
-            boolean valid = !isOwnIncarnationFrozen && !isHeldByHost();
+            boolean valid = !isOwnIncarnationFrozen;
             for (Optional<List<ReplicaFingerprint>> part : parts) {
                 valid &= part.isPresent();
                 part.ifPresent(fingerprints::addAll);
@@ -213,13 +212,6 @@ final class RetirementHost implements RetirementContext {
                 recordReported(request.freeze(), () -> respond(from, report));
             }
         });
-    }
-
-    private boolean isHeldByHost() {
-        return context.options()
-                .find(NodeOptions.HOLDS_RETIREMENT)
-                .filter(BooleanSupplier::getAsBoolean)
-                .isPresent();
     }
 
     private void afterSync(Runnable next) {

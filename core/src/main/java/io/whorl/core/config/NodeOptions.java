@@ -19,7 +19,6 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.SkippedTime;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /** The options of the protocol, each with its default and its constraints. A {@link Config} holds their values. */
 public final class NodeOptions {
@@ -79,9 +78,6 @@ public final class NodeOptions {
 
     /** The only cluster that the node may join, because it has set aside a damaged database of that cluster. Set by the host. */
     public static final ConfigOption<ClusterId> REJOINS = ConfigOption.optional("rejoins");
-
-    /** Returns true while no actor may be retired, because the host compares a damaged database with the seen-sets. */
-    public static final ConfigOption<BooleanSupplier> HOLDS_RETIREMENT = ConfigOption.optional("holdsRetirement");
 
     /** Whether the node's data survives a restart. Set by the host. */
     public static final ConfigOption<Boolean> PERSISTENT = of("persistent", true);

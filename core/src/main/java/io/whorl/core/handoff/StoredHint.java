@@ -1,6 +1,5 @@
 package io.whorl.core.handoff;
 
-import io.whorl.core.store.StoredWrites;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.ChecksumEnvelope;
@@ -9,7 +8,6 @@ import io.whorl.core.version.DotSetCodec;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.RecordCodec;
 import io.whorl.core.version.RetiredIncarnations;
-import java.util.Optional;
 
 /**
  * A hint as it is stored.
@@ -37,20 +35,6 @@ public record StoredHint(long version, DotSet announced, Record record) {
         return Math.max(record.context().retiredThrough(), announced.retiredThrough()) > retired.latestNumber()
                 ? this
                 : new StoredHint(version, announced.resolved(retired), record.resolved(retired));
-    }
-
-    /** Returns the puts and deletes in an entry of the hint space, or empty if the entry is not a hint. */
-    public static Optional<StoredWrites> writesOf(byte[] key, byte[] value) {
-        if (!HintKeys.isHint(key)) {
-            return Optional.empty();
-        }
-        StoredHint hint = open(value);
-        DotSet withoutMark = hint.announced.only(actor -> true);
-        return Optional.of(new StoredWrites(
-                HintKeys.replicaOf(key),
-                hint.record.withSiblingDots(withoutMark),
-                HintKeys.keyOf(key),
-                hint.record.siblings()));
     }
 
     /**

@@ -9,6 +9,7 @@ import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.runtime.ConnectionTable;
@@ -100,6 +101,12 @@ public final class NodeMonitor {
         return outbox.isReachable(member);
     }
 
+    public boolean areAllMembersReachable(ClusterState state) {
+        return state.members().stream()
+                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
+                .allMatch(member -> isReachable(member.id()));
+    }
+
     /** Returns the liveness of every other member, ordered by id; empty until the node belongs to a cluster. */
     public List<MemberSnapshot> liveness() {
         // A connection can open or close without any change in the failure detector.
@@ -151,11 +158,6 @@ public final class NodeMonitor {
         return context.diskSpace().isFull();
     }
 
-    /** Returns the cluster's time in wall milliseconds, or 0 if it is not reliable enough for removing expired values. */
-    public long expiryMillis() {
-        return context.clock().isKnown() ? context.clock().lower() : 0;
-    }
-
     /** See {@link StorageEngine#purgeObstacle}. */
     public Optional<String> purgeObstacle() {
         return context.ports().storage().purgeObstacle();
@@ -195,11 +197,6 @@ public final class NodeMonitor {
     /** See {@link io.whorl.core.shard.ShardGroup#findUnsharedWrites}. */
     public void findUnsharedWrites(Consumer<Map<ReplicaId, DotSet>> consumer) {
         shards.findUnsharedWrites(consumer);
-    }
-
-    /** See {@link io.whorl.core.shard.ShardGroup#findReplicatedDots}. */
-    public void findReplicatedDots(Consumer<Map<ReplicaId, DotSet>> consumer) {
-        shards.findReplicatedDots(consumer);
     }
 
     /** See {@link io.whorl.core.shard.ShardGroup#inspect}. */

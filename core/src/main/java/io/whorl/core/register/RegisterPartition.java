@@ -42,9 +42,6 @@ final class RegisterPartition {
     /** Why stored registers could not be read; null if all could, since the replica was opened. */
     private String unreadableReason;
 
-    /** Repeats the opening that unreadable data has prevented. */
-    private Runnable reopen = () -> {};
-
     private boolean warnedOfKeptSlot;
 
     RegisterPartition(RegisterContext context, ReplicaId id) {
@@ -118,7 +115,6 @@ final class RegisterPartition {
 
     private void onOpenFailed(StorageFailure failure, long ownerSince) {
         if (failure.isQuarantine()) {
-            reopen = () -> openLater(slots, ownerSince);
             onUnreadable(failure);
             writer.rejectAwaitingTerm("the replica cannot be read");
         } else {
@@ -132,19 +128,10 @@ final class RegisterPartition {
             unreadableReason = failure.message();
             LOG.warn(
                     "Node {} cannot read its replica of the registers of partition {}, and does not serve them;"
-                            + " check the disk, and restart the node if that lasts",
+                            + " check the disk, and restart the node",
                     context.self(),
                     id.partition(),
                     failure.cause());
-            new RegisterRecheck(context, id, () -> closed, this::onReadable).after(failure);
-        }
-    }
-
-    private void onReadable() {
-        LOG.debug("Node {} can read the registers of {} again", context.self(), id);
-        unreadableReason = null;
-        if (replica == null) {
-            reopen.run();
         }
     }
 

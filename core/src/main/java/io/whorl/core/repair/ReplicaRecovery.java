@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * or one that a power loss may have rolled back, then waits until anti-entropy has caught up with enough peers.
  *
  * <p>The replica needs min(N−W+1, N−1) peers, because fewer might all lack an acknowledged write. A quarantined replica
- * without peers stays quarantined until an operator accepts the loss. While a slot is excluded, the remaining peers are
+ * without peers stays as it is until an operator accepts the loss. While a slot is excluded, the remaining peers are
  * enough: writes that only the excluded node has are not guaranteed to be visible then.
  *
  * <p>Once the cluster permits local writes, the replica also needs a majority of its own zone, as far as that has peers.
@@ -96,6 +96,7 @@ public final class ReplicaRecovery {
     public void remove(ReplicaId id) {
         replicas.remove(id);
         recoveries.remove(id);
+        storage.lossConsent().setAccepted(id, false);
     }
 
     /**
@@ -130,8 +131,8 @@ public final class ReplicaRecovery {
         shard.publish(new NodeEvent.ReplicaInDoubt(
                 replica.bucket().name(), replica.id().partition(), reason));
         String advice = peers(replica).isEmpty()
-                ? "There is no other replica to rebuild it from: restore the lost data from elsewhere, or accept the"
-                        + " loss (acceptLoss); until then its keys are not served"
+                ? "There is no other replica to rebuild it from: stop the node and put an intact copy of the damaged"
+                        + " file back, or accept the loss (acceptLoss); until then its keys are not served"
                 : "The replica serves no requests until it is rebuilt from " + requiredPeers(replica)
                         + " of its peers, which serve its keys meanwhile. Check the disk";
         LOG.error("Node {}: {}. {}", shard.self(), reason, advice);
@@ -139,6 +140,16 @@ public final class ReplicaRecovery {
 
     /** Continues the recoveries that are not waiting for a response. Returns true if any replica is recovering. */
     public boolean runRound() {
+        quarantineDamaged();
+        for (RecoveryProgress recovery : List.copyOf(recoveries.values())) {
+            if (!recovery.stepScheduled) {
+                step(recovery);
+            }
+        }
+        return !recoveries.isEmpty();
+    }
+
+    private void quarantineDamaged() {
         for (ReplicaId id : storage.replicasWithLostEntries()) {
             Replica replica = replicas.get(id);
             if (replica != null) {
@@ -146,12 +157,6 @@ public final class ReplicaRecovery {
             }
         }
         detectQuarantined();
-        for (RecoveryProgress recovery : List.copyOf(recoveries.values())) {
-            if (!recovery.stepScheduled) {
-                step(recovery);
-            }
-        }
-        return !recoveries.isEmpty();
     }
 
     /** Continues a replica's recovery after anti-entropy has handled a response for it. */
@@ -167,6 +172,7 @@ public final class ReplicaRecovery {
      * affected replicas.
      */
     public int acceptLoss(BucketDefinition bucket, OptionalInt partition) {
+        quarantineDamaged();
         int affected = 0;
         for (Replica replica : List.copyOf(replicas.values())) {
             ReplicaId id = replica.id();
@@ -188,6 +194,7 @@ public final class ReplicaRecovery {
             return false;
         }
         recovery.lossAccepted = true;
+        storage.lossConsent().setAccepted(id, true);
         shard.meters().add(Counter.LOSSES_ACCEPTED);
         LOG.warn(
                 "Node {}: an operator accepted the loss of the unreadable data of replica {} of bucket '{}'",
@@ -211,6 +218,9 @@ public final class ReplicaRecovery {
         }
         Replica replica = recovery.replica;
         if (!replica.isReadable()) {
+            if (!maySalvage(recovery)) {
+                return;
+            }
             Optional<Boolean> more = StorageFailure.getUnlessQuarantined(
                     () -> Optional.of(replica.maintenance().salvage(MAX_ENTRIES_PER_STEP)),
                     failure -> Optional.empty());
@@ -233,6 +243,12 @@ public final class ReplicaRecovery {
         } else if (recovery.hasWaitedForOtherZones && hasMajorityOfZone(recovery)) {
             replica.markCaughtUpWithZone();
         }
+    }
+
+    /** A salvage removes what it cannot read, which must not happen to the only copy. */
+    private boolean maySalvage(RecoveryProgress recovery) {
+        return (recovery.lossAccepted || !peers(recovery.replica).isEmpty())
+                && !storage.lossConsent().delaysSalvage(recovery.replica.id());
     }
 
     /**
@@ -297,6 +313,7 @@ public final class ReplicaRecovery {
         boolean wasQuarantined = replica.quarantineReason().isPresent();
         replica.maintenance().markHealthy();
         recoveries.remove(replica.id());
+        storage.lossConsent().setAccepted(replica.id(), false);
         shard.meters().add(Counter.REPLICAS_CAUGHT_UP);
         shard.publish(new NodeEvent.ReplicaCaughtUp(
                 replica.bucket().name(), replica.id().partition()));

@@ -95,10 +95,12 @@ public final class ReplicaMaintenance {
         return !readable;
     }
 
-    /** Quarantines the replica, because the storage engine has removed damaged entries of it. */
+    /** Quarantines the replica, because the storage engine has found damaged entries of it. */
     public void onEntriesLost() {
-        steps.flush();
-        store.quarantine(StorageException.repairable("damaged blocks were removed from a file", null));
+        if (!healthTracker.isQuarantineUnstored()) {
+            steps.flush();
+            store.quarantine(StorageException.repairable("a table file has damaged blocks", null));
+        }
     }
 
     /** See {@link HealthTracker#isRefilled}. */

@@ -3,6 +3,7 @@ package io.whorl.core.runtime;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageEngine;
@@ -95,6 +96,11 @@ final class MonitoredStorage implements StorageEngine {
     @Override
     public List<ReplicaId> replicasWithLostEntries() {
         return engine.replicasWithLostEntries();
+    }
+
+    @Override
+    public LossConsent lossConsent() {
+        return engine.lossConsent();
     }
 
     @Override

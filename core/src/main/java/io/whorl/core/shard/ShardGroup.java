@@ -76,14 +76,6 @@ public final class ShardGroup {
         shards.forEach(shard -> shard.runEvenIfStopped(() -> consumer.accept(shard.unsharedWrites())));
     }
 
-    /**
-     * Asks every shard for the dots that all complete replicas of its partitions have stored durably, on whichever nodes.
-     * Each calls the consumer on its own lane, unless the node stops. Only one call may be in flight.
-     */
-    public void findReplicatedDots(Consumer<Map<ReplicaId, DotSet>> consumer) {
-        shards.forEach(shard -> shard.afterCommit(() -> shard.transfers.findReplicatedDots(consumer)));
-    }
-
     /** Copies out all replicas, in order, for tests and checkers. The consumer is called on one of the lanes. */
     public void inspect(Consumer<List<ReplicaSnapshot>> consumer) {
         new ReplicaInspector(shards, context.lifecycle()::fail).inspect(consumer);

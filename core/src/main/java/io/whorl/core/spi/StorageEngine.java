@@ -83,11 +83,17 @@ public interface StorageEngine extends AutoCloseable {
     }
 
     /**
-     * Returns, in order, the replicas from which the engine has removed damaged entries, and which have not been quarantined
-     * since. All reads of their records and dots fail until then. The call is cheap.
+     * Returns, in order, the replicas that have to be quarantined, because the engine has removed damaged entries of them or
+     * awaits the {@link #lossConsent} for that. After a removal, all reads of a replica's records and dots fail until it has
+     * stored its quarantine. The call is cheap.
      */
     default List<ReplicaId> replicasWithLostEntries() {
         return List.of();
+    }
+
+    /** Returns what decides whether damaged entries may be removed. */
+    default LossConsent lossConsent() {
+        return LossConsent.NOT_NEEDED;
     }
 
     /** Returns why the engine cannot remove deleted data from its files, if it cannot. The call is cheap. */

@@ -49,8 +49,8 @@ public final class StorageException extends RuntimeException {
     }
 
     /**
-     * Returns true for corruption that the engine removes itself, so that the entries around it become readable. A
-     * salvage that meets it has to start again.
+     * Returns true for corruption that may yet be removed, so that the entries around it become readable. A salvage that meets
+     * it has to start again.
      */
     public boolean isRepairable() {
         return repairable;

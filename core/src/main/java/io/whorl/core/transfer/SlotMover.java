@@ -19,7 +19,6 @@ import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.layout.ReplicaHealth;
-import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +47,6 @@ public final class SlotMover {
     private final Map<Integer, DrivenMove> driven = new TreeMap<>();
     private final Map<Integer, FormerReplicaCleanup> cleanups = new TreeMap<>();
     private final StalledMoves stalledMoves;
-    private Optional<ReplicatedDotsQuery> dotsQuery = Optional.empty();
     private boolean first = true;
     private boolean ticking;
 
@@ -173,7 +171,6 @@ public final class SlotMover {
             Optional.ofNullable(driven.get(response.partition())).ifPresent(move -> move.onResponse(from, response));
             Optional.ofNullable(cleanups.get(response.partition()))
                     .ifPresent(cleanup -> cleanup.onResponse(from, response));
-            dotsQuery.ifPresent(query -> query.onResponse(from, response));
         }
     }
 
@@ -242,15 +239,6 @@ public final class SlotMover {
         return slots.readers().size() == 1
                 && !slots.isWriter(node)
                 && shard.state().replicaNodes(bucket, partition).contains(node);
-    }
-
-    /** Runs a {@link ReplicatedDotsQuery}. The previous one must have ended. */
-    public void findReplicatedDots(Consumer<Map<ReplicaId, DotSet>> consumer) {
-        dotsQuery = Optional.of(new ReplicatedDotsQuery(shard, services.replicas(), lanePartitions, dots -> {
-            dotsQuery = Optional.empty();
-            consumer.accept(dots);
-        }));
-        dotsQuery.get().poll();
     }
 
     /** Returns the moves that this node drives, ordered by partition. */

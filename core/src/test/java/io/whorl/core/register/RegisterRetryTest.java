@@ -68,7 +68,7 @@ class RegisterRetryTest {
     }
 
     @Test
-    void a_replica_is_healthy_again_when_the_engine_has_repaired_its_registers() {
+    void a_replica_is_healthy_again_when_it_starts_with_intact_registers() {
         change(KEY, PUT_IF_ABSENT, 0);
         world.run(1_000);
         WorldNode damaged = nodes.get(1);
@@ -78,6 +78,8 @@ class RegisterRetryTest {
         assertThat(unreadable(damaged)).isNotEmpty();
 
         damaged.storage.readFailure = null;
+        damaged.kill();
+        damaged.start();
         world.run(10_000);
 
         assertThat(unreadable(damaged)).isEmpty();

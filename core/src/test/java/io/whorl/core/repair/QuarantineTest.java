@@ -119,6 +119,34 @@ class QuarantineTest {
     }
 
     @Test
+    void damaged_blocks_may_go_only_while_the_peers_respond_and_one_is_intact() {
+        start(BucketOptions.defaults());
+        assertThat(isRestorable()).isTrue();
+
+        world.isolate(nodes.get(1));
+        assertThat(isRestorable()).isFalse();
+        world.heal();
+        settle();
+
+        world.loses = message -> message.is(TransferMessage.PullResponse.class);
+        corrupt(nodes.get(2), Space.RECORDS, 1000);
+        readAll(nodes.get(2));
+        assertThat(isRestorable()).isTrue();
+
+        corrupt(nodes.get(1), Space.RECORDS, 1000);
+        readAll(nodes.get(1));
+        assertThat(isRestorable()).isFalse();
+    }
+
+    private boolean isRestorable() {
+        ReplicaSurvey survey = nodes.get(0).node.dataReports().survey();
+        world.run(20_000);
+        survey.restorableReplicas();
+        world.run(1_000);
+        return survey.restorableReplicas().test(new ReplicaId(bucket.number(), 0));
+    }
+
+    @Test
     void a_survey_does_not_take_a_quarantined_member_of_an_older_version_for_intact() {
         start(BucketOptions.defaults());
         ReplicaSurvey survey = nodes.get(0).node.dataReports().survey();
@@ -291,11 +319,13 @@ class QuarantineTest {
         bucket = node.bucket("b", BucketOptions.defaults());
         put();
         corruptKey(node, "k1");
+        int records = node.storage.entries(Space.RECORDS).size();
         readAll(node);
         settle();
         RecordingCallback<ReadResult> before = node.read(bucket, "k1", 1);
         world.until(before::isDone);
         assertThat(before.failure).isNotNull();
+        assertThat(node.storage.entries(Space.RECORDS)).hasSize(records);
         int[] accepted = new int[] {-1};
         node.node.changeSubmitter().acceptLoss(bucket, OptionalInt.empty(), count -> accepted[0] = count);
         world.until(() -> accepted[0] >= 0);

@@ -3,7 +3,6 @@ package io.whorl.core.retirement;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
-import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Mutation;
@@ -21,8 +20,6 @@ import io.whorl.core.version.DotSetCodec;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -92,25 +89,6 @@ class RetirementCoordinatorTest {
         nodes.get(1).write(bucket, "k", Mutation.put(WorldNode.bytes("after"), before, 0), 0);
         world.run(500);
         assertThat(nodes.get(2).values(bucket, "k", 0)).containsExactly("after", "beside");
-    }
-
-    @Test
-    void no_actor_is_retired_while_a_host_holds_retirement() {
-        List<WorldNode> nodes = cluster(3);
-        BucketDefinition bucket = nodes.get(0).bucket("b", BucketOptions.defaults());
-        AtomicBoolean holds = new AtomicBoolean(true);
-        UnaryOperator<Config> options = nodes.get(0).options;
-        nodes.get(0).options = config -> options.apply(config).with(NodeOptions.HOLDS_RETIREMENT, holds::get);
-        for (int i = 0; i < 12; i++) {
-            restart(nodes.get(i % 3), bucket, "k");
-        }
-        world.run(20_000);
-        assertThat(retirements(nodes.get(1)).retired().size()).isZero();
-
-        holds.set(false);
-        world.run(20_000);
-
-        assertThat(retirements(nodes.get(1)).retired().size()).isPositive();
     }
 
     @Test

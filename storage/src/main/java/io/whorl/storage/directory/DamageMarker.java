@@ -8,16 +8,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code DAMAGED}, which names a table file that the engine cannot repair. Every start verifies that table file
- * again, and deletes the marker if the damage is gone.
+ * A file that names a damaged table file. Every start verifies that table file again, and deletes the marker if the damage is
+ * gone.
  */
 public final class DamageMarker {
     private static final Logger LOG = LoggerFactory.getLogger(DamageMarker.class);
 
     private final Path file;
 
+    /** Creates the marker {@code DAMAGED}, for a table file that the engine cannot repair. */
     public DamageMarker(Path database) {
-        this.file = database.resolve("DAMAGED");
+        this(database, "DAMAGED");
+    }
+
+    private DamageMarker(Path database, String name) {
+        this.file = database.resolve(name);
+    }
+
+    /** Returns the marker for a table file whose repair might erase the only copy of some data. */
+    public static DamageMarker postponed(Path database) {
+        return new DamageMarker(database, "REPAIR-POSTPONED");
+    }
+
+    public static boolean isAnyIn(Path database) {
+        return new DamageMarker(database).table().or(postponed(database)::table).isPresent();
     }
 
     /** Returns the name of the damaged table file, if there is one. */
@@ -28,6 +42,10 @@ public final class DamageMarker {
     /** Records and logs that a table file is beyond repair. */
     public void write(String table, String reason) {
         LOG.error("{} cannot be repaired: {}. Check the disk", file.resolveSibling(table), reason);
+        write(table);
+    }
+
+    public void write(String table) {
         SealedFile.write(file, new ByteWriter().text(table));
     }
 

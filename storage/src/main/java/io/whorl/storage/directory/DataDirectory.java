@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,33 +44,37 @@ public final class DataDirectory {
         this.errors = new StorageErrorTranslator(path);
     }
 
+    /** Returns true if no start has ever completed, there is no SST file, and all WAL files are empty. */
+    public boolean isUnused() throws IOException {
+        for (Path file : databaseFiles()) {
+            String name = file.getFileName().toString();
+            if (name.endsWith(".sst") || (name.endsWith(".log") && Files.size(file) > 0)) {
+                return false;
+            }
+        }
+        return !Files.exists(durableMarker());
+    }
+
     /**
-     * Deletes a database whose creation was interrupted during the node's first start, so that it can be created again.
-     * No data is lost: the database is deleted only if no start ever completed, there is no SST file, and all WAL files
-     * are empty.
+     * Deletes a database whose creation was interrupted during the node's first start, so that it can be created again. No
+     * data is lost, because only an {@linkplain #isUnused unused} database is deleted.
      *
      * @return true if an incomplete database was deleted
      */
     public boolean deleteIncompleteDatabase() throws IOException {
-        if (Files.exists(durableMarker()) || !Files.isDirectory(database())) {
+        if (!isUnused() || !Files.isDirectory(database())) {
             return false;
         }
-        List<Path> files = new ArrayList<>();
-        try (DirectoryStream<Path> content = Files.newDirectoryStream(database())) {
-            for (Path file : content) {
-                String name = file.getFileName().toString();
-                if (name.endsWith(".sst") || (name.endsWith(".log") && Files.size(file) > 0)) {
-                    return false;
-                }
-                if (!name.equals("LOCK")) {
-                    files.add(file);
-                }
-            }
-        }
-        for (Path file : files) {
+        for (Path file : databaseFiles()) {
             Files.deleteIfExists(file);
         }
         return true;
+    }
+
+    private List<Path> databaseFiles() throws IOException {
+        try (Stream<Path> files = Files.isDirectory(database()) ? Files.list(database()) : Stream.empty()) {
+            return files.filter(file -> !file.endsWith("LOCK")).toList();
+        }
     }
 
     public Path database() {

@@ -54,17 +54,6 @@ public final class DurableMarker implements AutoCloseable {
         }
     }
 
-    /**
-     * Replaces a missing or corrupt file. Unlike other numbers, this one may include batches that were not synced. If the call is
-     * interrupted, the file is still corrupt, so the next start repeats it.
-     */
-    public static void restore(Path file, long number) throws IOException {
-        try (RandomAccessFile handle = new RandomAccessFile(file.toFile(), "rw")) {
-            new DurableMarker(handle, true, number).write(number);
-            handle.getFD().sync();
-        }
-    }
-
     /** Returns the file's sequence number, or empty if the file is missing or unreadable. */
     public static OptionalLong sequenceIn(Path file) {
         try (RandomAccessFile handle = new RandomAccessFile(file.toFile(), "r")) {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * The damaged databases that a node has set aside in order to start with an empty one. Each is a data directory
- * named {@code damaged-<number>} within the node's own.
+ * named {@code damaged-<number>} within the node's own. Such a directory may instead have the original of a repaired table file.
  *
  * <p>Every change here takes effect with one rename of a {@code rocks} directory, so a crash leaves no database in part.
  */
@@ -24,6 +24,8 @@ public final class SetAsideDatabases {
 
     /** The name of a database that is being deleted. */
     private static final String DISCARDED = "discarded";
+
+    private static final String TABLES = "repaired-tables";
 
     private final DataDirectory data;
 
@@ -51,19 +53,44 @@ public final class SetAsideDatabases {
         }
         DirectoryLock lock = DirectoryLock.acquire(data.path());
         try (lock) {
-            int number = directories().stream()
-                            .mapToInt(SetAsideDatabases::numberOf)
-                            .max()
-                            .orElse(0)
-                    + 1;
-            DataDirectory aside =
-                    new DataDirectory(Files.createDirectory(data.path().resolve(PREFIX + number)));
-            SyncedFiles.syncDirectory(data.path());
+            DataDirectory aside = createDirectory();
             copyMarkers(data, aside);
             move(data.database(), aside.database());
             Files.deleteIfExists(data.durableMarker());
             SyncedFiles.syncDirectory(data.path());
         }
+    }
+
+    /** Keeps a table file that a repair is about to replace. */
+    public void keepTable(Path table) throws IOException {
+        Path tables = Files.createDirectory(createDirectory().path().resolve(TABLES));
+        try {
+            Files.createLink(tables.resolve(table.getFileName()), table);
+        } catch (IOException | UnsupportedOperationException e) {
+            ReadErrors.copyReadable(table, tables.resolve(table.getFileName()));
+        }
+        SyncedFiles.syncDirectory(tables);
+        SyncedFiles.syncDirectory(tables.getParent());
+    }
+
+    private DataDirectory createDirectory() throws IOException {
+        int number = directories().stream()
+                        .mapToInt(SetAsideDatabases::numberOf)
+                        .max()
+                        .orElse(0)
+                + 1;
+        Path created = Files.createDirectory(data.path().resolve(PREFIX + number));
+        SyncedFiles.syncDirectory(data.path());
+        return new DataDirectory(created);
+    }
+
+    /** Returns the directories that have a database or a table file, oldest first. */
+    public List<Path> occupiedDirectories() {
+        return directories().stream()
+                .filter(aside -> Files.exists(aside.database())
+                        || Files.exists(aside.path().resolve(TABLES)))
+                .map(DataDirectory::path)
+                .toList();
     }
 
     /** Undoes the last {@link #setAside}, and deletes the closed database that was created since. */
@@ -76,9 +103,10 @@ public final class SetAsideDatabases {
             }
             copyMarkers(aside, data);
             move(aside.database(), data.database());
-            while (Files.exists(aside.path())) {
-                deleteOneFile(aside.path());
+            while (Files.exists(aside.path().resolve(DISCARDED))) {
+                deleteOneFile(aside.path().resolve(DISCARDED));
             }
+            deleteMarkers(aside);
         }
     }
 
@@ -90,12 +118,28 @@ public final class SetAsideDatabases {
     /** Deletes one file of a discarded database. Returns false if none was left. */
     public boolean deleteDiscardedFile() throws IOException {
         for (DataDirectory aside : directories()) {
-            if (Files.notExists(aside.database())) {
-                deleteOneFile(aside.path());
+            Path discarded = aside.path().resolve(DISCARDED);
+            if (Files.notExists(aside.database()) && Files.exists(discarded)) {
+                deleteOneFile(discarded);
+                if (Files.notExists(discarded)) {
+                    deleteMarkers(aside);
+                }
                 return true;
             }
         }
         return false;
+    }
+
+    /** Deletes the directory too, unless an operator has put files there. */
+    private static void deleteMarkers(DataDirectory aside) throws IOException {
+        for (Path marker : markersOf(aside)) {
+            Files.deleteIfExists(marker);
+        }
+        aside.path().toFile().delete();
+    }
+
+    private static List<Path> markersOf(DataDirectory directory) {
+        return List.of(directory.format(), directory.durableMarker(), directory.openMarker());
     }
 
     private static void deleteOneFile(Path path) throws IOException {
@@ -123,7 +167,7 @@ public final class SetAsideDatabases {
     }
 
     private static void copyMarkers(DataDirectory from, DataDirectory to) throws IOException {
-        for (Path marker : List.of(from.format(), from.durableMarker(), from.openMarker())) {
+        for (Path marker : markersOf(from)) {
             Path copy = to.path().resolve(marker.getFileName());
             if (Files.exists(marker)) {
                 SyncedFiles.replace(copy, copy.resolveSibling(copy.getFileName() + ".new"), Files.readAllBytes(marker));

@@ -28,7 +28,8 @@ public final class StorageErrorTranslator {
 
     /** RocksDB also reports corruption for a file in a format that it does not know. */
     private static final String CORRUPTION_ADVICE = "If a newer version of RocksDB has used the directory, go back to"
-            + " that version; otherwise check the disk. " + StorageException.REPLACE_NODE;
+            + " that version; otherwise check the disk, and put an intact copy of the file back if you have one. "
+            + StorageException.REPLACE_NODE;
 
     /** A disk with less free space than this is considered full. */
     private static final long MIN_USABLE_BYTES = 64 << 10;
@@ -63,13 +64,22 @@ public final class StorageErrorTranslator {
         if (isFull(status, message)) {
             return diskFull(operation, cause);
         }
-        if (code(status) == Status.Code.Corruption && repair.test(cause)) {
+        boolean isDamage = code(status) == Status.Code.Corruption
+                || ReadErrors.repeats(cause, new DataDirectory(directory).database());
+        if (isDamage && repair.test(cause)) {
             return StorageException.repairable(
                     operation + " found corrupt data in " + directory + ": " + message, cause);
         }
-        // RocksDB reports a missing file as an I/O error, but a retry will not bring the file back.
-        if (code(status) == Status.Code.Corruption || isMissingFile(status)) {
+        if (isDamage) {
             return corruption(operation, cause);
+        }
+        if (isMissingFile(status)) {
+            // The directory may just have been moved. The next start shows whether the file is lost.
+            return new StorageException(
+                    StorageErrorType.IO,
+                    operation + " failed because a file of " + directory + " was removed or moved: " + message
+                            + ". Find out what changed the directory, then start the node with the original one",
+                    cause);
         }
         if (code(status) == Status.Code.IOError && isOutOfFileDescriptors(message)) {
             return tooManyOpenFiles(operation, cause);
@@ -153,7 +163,9 @@ public final class StorageErrorTranslator {
                             + ". Use the version that wrote it, or another directory",
                     cause);
         }
-        return translate("opening the database", cause);
+        return isMissingFile(cause.getStatus())
+                ? corruption("opening the database", cause)
+                : translate("opening the database", cause);
     }
 
     public StorageException translate(String operation, IOException cause) {
@@ -187,6 +199,21 @@ public final class StorageErrorTranslator {
                 StorageErrorType.FULL,
                 operation + " failed: no space is left for " + directory
                         + ". Free some space; if writes are still rejected, restart the node",
+                cause);
+    }
+
+    /** Returns true if the cause of an error is a full disk or an exceeded quota. */
+    public boolean isLackOfSpace(RocksDBException error) {
+        return isFull(error.getStatus(), String.valueOf(error.getMessage()))
+                || (code(error.getStatus()) == Status.Code.IOError && probeFindsQuotaExceeded());
+    }
+
+    /** Returns the failure that stops a node which cannot resume after a lack of space. */
+    public StorageException fatalLackOfSpace(String operation, Exception cause) {
+        return new StorageException(
+                StorageErrorType.IO,
+                operation + " failed because no space was left for " + directory + ": " + cause.getMessage()
+                        + ". Free some space or inodes, or raise the quota, and start the node again",
                 cause);
     }
 

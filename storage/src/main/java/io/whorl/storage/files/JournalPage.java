@@ -6,10 +6,8 @@ import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.ChecksumEnvelope;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
 
@@ -103,20 +101,6 @@ public record JournalPage(long position, byte[] bytes) {
                 remove.accept(in.bytes(), in.bytes());
             }
         }
-    }
-
-    /** Returns the key and the value of each entry that the page adds. */
-    List<Map.Entry<byte[], byte[]>> addedEntries() {
-        List<Map.Entry<byte[], byte[]>> entries = new ArrayList<>();
-        for (ByteReader in = ChecksumEnvelope.reader(FORMAT, bytes); in.remaining() > 0; ) {
-            if (in.u8() == PUT) {
-                entries.add(Map.entry(in.raw(KEY_BYTES), in.bytes()));
-            } else {
-                in.bytes();
-                in.bytes();
-            }
-        }
-        return entries;
     }
 
     /** Compares the key at the given offset of this page with a range of another array. */

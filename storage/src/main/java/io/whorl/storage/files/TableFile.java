@@ -1,14 +1,12 @@
 package io.whorl.storage.files;
 
-import io.whorl.core.version.ByteReader;
+import io.whorl.storage.directory.ReadErrors;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rocksdb.BlockBasedTableConfig;
@@ -32,17 +30,8 @@ public final class TableFile implements AutoCloseable {
     public static final Pattern MISMATCH = Pattern.compile(
             "checksum mismatch: stored[^=]*= (\\d+), computed = (\\d+), type = 4 .* offset (\\d+) size (\\d+)");
 
-    /** A block is followed by its compression type and its checksum. */
-    static final int TRAILER_BYTES = 5;
-
     /** Each block costs two passes over the file. A disk that damages more has to be replaced. */
     private static final int MAX_DAMAGED_BLOCKS = 256;
-
-    /** The end of the property's name. The table omits the prefix that a name shares with the previous one. */
-    private static final String LAST_SEQUENCE_PROPERTY = "largest.seqno";
-
-    /** The uncompressed properties lie within this distance of the file's end. */
-    private static final int TAIL_BYTES = 16 << 10;
 
     private final Path path;
 
@@ -61,9 +50,6 @@ public final class TableFile implements AutoCloseable {
         }
     }
 
-    /** The offsets of a block with its trailer. The end is exclusive. */
-    private record BlockPosition(long start, long end) {}
-
     /** Receives keys in ascending order. */
     public interface TableKeyVisitor {
         void visit(byte[] key) throws RocksDBException;
@@ -79,8 +65,10 @@ public final class TableFile implements AutoCloseable {
         }
     }
 
+    /** Returns true for wrong bytes, and for bytes that cannot be read. */
     public static boolean isCorruption(RocksDBException e) {
-        return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption;
+        return (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Corruption)
+                || ReadErrors.isFailedRead(e);
     }
 
     public static RocksDBException corruption(String message) {
@@ -92,23 +80,21 @@ public final class TableFile implements AutoCloseable {
         return reader.getTableProperties().getDataSize();
     }
 
-    /**
-     * Returns the highest sequence number of the entries, or 0 if the table does not record it. The Java binding does not offer this
-     * property, whose value follows its name.
-     */
-    long lastSequence() throws IOException {
-        try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
-            byte[] tail = new byte[(int) Math.min(TAIL_BYTES, file.length())];
-            file.seek(file.length() - tail.length);
-            file.readFully(tail);
-            int name = new String(tail, StandardCharsets.ISO_8859_1).lastIndexOf(LAST_SEQUENCE_PROPERTY);
-            return name < 0 ? 0 : new ByteReader(tail, name + LAST_SEQUENCE_PROPERTY.length(), tail.length).varint();
-        }
-    }
-
     /** Reads all blocks, and throws if one does not match its checksum. */
     public void verify() throws RocksDBException {
         reader.verifyChecksum();
+    }
+
+    /** Returns true if all entries of a file can be read when its filter is ignored. */
+    public static boolean hasIntactEntries(Path path) {
+        try (Options withoutFilter = new Options();
+                SstFileReader reader = new SstFileReader(withoutFilter)) {
+            reader.open(path.toString());
+            reader.verifyChecksum();
+            return true;
+        } catch (RocksDBException e) {
+            return false;
+        }
     }
 
     /**
@@ -117,8 +103,9 @@ public final class TableFile implements AutoCloseable {
      * @throws RocksDBException if another part of the file is damaged, or too many blocks are
      */
     public void emptyDamagedBlocks() throws IOException, RocksDBException {
-        if (!reader.getTableProperties().getCompressionName().equals("LZ4")) {
-            throw new RocksDBException("only files with LZ4 compression can be repaired");
+        String compression = reader.getTableProperties().getCompressionName();
+        if (!compression.equals("LZ4")) {
+            throw new RocksDBException("only files with LZ4 compression can be repaired, but it has " + compression);
         }
         long dataBytes = dataBytes();
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
@@ -212,80 +199,6 @@ public final class TableFile implements AutoCloseable {
             }
             return true;
         }
-    }
-
-    /**
-     * Passes the entries and the damaged data blocks to an extract. Needs no copy of the file, for which there may be no space.
-     *
-     * @throws RocksDBException if another part of the file is damaged
-     */
-    void read(FileExtract extract) throws IOException, RocksDBException {
-        long family = reader.getTableProperties().getColumnFamilyId();
-        try (SstFileReaderIterator entries = reader.newIterator(readOptions)) {
-            byte[] from = {};
-            while (true) {
-                for (entries.seek(from); entries.isValid(); entries.next()) {
-                    extract.addEntry(family, entries.key(), entries.value());
-                    from = append(entries.key(), 0);
-                }
-                Optional<BlockPosition> damaged = damagedBlock(entries);
-                if (damaged.isEmpty()) {
-                    return;
-                }
-                extract.addUnreadable(path, damaged.get().start(), damaged.get().end());
-                from = keyAfter(damaged.get(), from, entries);
-            }
-        }
-    }
-
-    /** Returns the damaged data block at which an iterator has stopped, if any. */
-    private Optional<BlockPosition> damagedBlock(SstFileReaderIterator entries) throws RocksDBException {
-        try {
-            entries.status();
-            return Optional.empty();
-        } catch (RocksDBException e) {
-            Matcher block = MISMATCH.matcher(String.valueOf(e.getMessage()));
-            if (!block.find() || Long.parseLong(block.group(3)) >= dataBytes()) {
-                throw e;
-            }
-            long start = Long.parseLong(block.group(3));
-            return Optional.of(new BlockPosition(start, start + Long.parseLong(block.group(4)) + TRAILER_BYTES));
-        }
-    }
-
-    /**
-     * Returns the first key whose seek passes a damaged block. The keys from {@code from} up to the block's key in the index lead to
-     * that block. RocksDB does not reveal its index, so each byte of that key is found with a binary search.
-     */
-    private byte[] keyAfter(BlockPosition block, byte[] from, SstFileReaderIterator entries) throws RocksDBException {
-        byte[] prefix = {};
-        while (true) {
-            int notPassing = -1;
-            for (int passing = 1 << Byte.SIZE; passing - notPassing > 1; ) {
-                int middle = (notPassing + passing) / 2;
-                byte[] probe = append(prefix, middle);
-                if (Arrays.compareUnsigned(probe, from) < 0 || leadsTo(block, probe, entries)) {
-                    notPassing = middle;
-                } else {
-                    passing = middle;
-                }
-            }
-            if (notPassing < 0) {
-                return append(prefix, 0);
-            }
-            prefix = append(prefix, notPassing);
-        }
-    }
-
-    private boolean leadsTo(BlockPosition block, byte[] key, SstFileReaderIterator entries) throws RocksDBException {
-        entries.seek(key);
-        return damagedBlock(entries).equals(Optional.of(block));
-    }
-
-    private static byte[] append(byte[] key, int lastByte) {
-        byte[] longer = Arrays.copyOf(key, key.length + 1);
-        longer[key.length] = (byte) lastByte;
-        return longer;
     }
 
     /** Visits the keys of a span for which this file has a value. */

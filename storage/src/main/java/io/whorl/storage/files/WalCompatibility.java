@@ -27,7 +27,7 @@ public final class WalCompatibility {
     private static final int TYPE_OFFSET = 6;
 
     /** RocksDB's {@code kPredecessorWALInfoType}, in {@code db/log_format.h}. */
-    static final int PREDECESSOR_RECORD = 130;
+    private static final int PREDECESSOR_RECORD = 130;
 
     private WalCompatibility() {}
 

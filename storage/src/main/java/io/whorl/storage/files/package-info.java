@@ -2,7 +2,7 @@
  * The formats of a database's tables, logs and manifest, for the checks and repairs that RocksDB's Java binding does not offer.
  * This package is not API.
  *
- * <p>Entry classes: {@link io.whorl.storage.files.TableFile} and {@link io.whorl.storage.files.DatabaseFile}. Of the other
+ * <p>Entry class: {@link io.whorl.storage.files.TableFile}. Of the other
  * packages of this module, it imports only {@code directory}.
  *
  * <p>Invariant: what is read from a file without its database may be old or deleted, and is never served.

@@ -69,9 +69,24 @@ class StorageErrorTranslatorTest {
     }
 
     @Test
-    void reports_a_missing_file_as_corruption_by_its_status_code() {
-        assertThat(failure(SubCode.Undefined, "Datei oder Verzeichnis nicht gefunden"))
+    void reports_a_missing_file_as_corruption_only_while_opening() {
+        String message = "Datei oder Verzeichnis nicht gefunden";
+        assertThat(failure(SubCode.Undefined, message)).isEqualTo(StorageErrorType.IO);
+        assertThat(new StorageErrorTranslator(directory)
+                        .translateOpen(exception(SubCode.Undefined, message))
+                        .kind())
                 .isEqualTo(StorageErrorType.CORRUPTION);
+    }
+
+    @Test
+    void reports_a_failed_read_as_corruption_only_if_it_repeats() throws IOException {
+        Path table =
+                Files.write(Files.createDirectory(directory.resolve("rocks")).resolve("000007.sst"), new byte[100]);
+        String message = "While pread offset 50 len 10: " + directory + "/rocks/000007.sst: Eingabe-/Ausgabefehler";
+        assertThat(failure(SubCode.None, message)).isEqualTo(StorageErrorType.IO);
+
+        Files.write(table, new byte[10]);
+        assertThat(failure(SubCode.None, message)).isEqualTo(StorageErrorType.CORRUPTION);
     }
 
     @Test

@@ -22,10 +22,9 @@ import java.util.Optional;
  * @param cluster the id of the cluster
  * @param clusterName its name
  * @param address the member's own address
- * @param lastRetirement the number of the latest actor retirement. In the file it is optional, and follows an empty address
  * @param peers the addresses of the other members, because the first node of a cluster may have no contact points
  */
-record RejoinNote(ClusterId cluster, String clusterName, Address address, long lastRetirement, List<Address> peers) {
+record RejoinNote(ClusterId cluster, String clusterName, Address address, List<Address> peers) {
     private static final String FILE = "REJOIN";
 
     /** Returns empty if the cluster needs this member's disk even while all other members respond. */
@@ -42,12 +41,7 @@ record RejoinNote(ClusterId cluster, String clusterName, Address address, long l
         return state.member(self)
                 .filter(member -> member.status() != Member.MembershipStatus.REMOVED
                         && member.status() != Member.MembershipStatus.LEAVING)
-                .map(member -> new RejoinNote(
-                        state.id(),
-                        state.name(),
-                        member.address(),
-                        state.retirement().retired().latestNumber(),
-                        peers));
+                .map(member -> new RejoinNote(state.id(), state.name(), member.address(), peers));
     }
 
     static Optional<RejoinNote> read(Path database) {
@@ -58,24 +52,22 @@ record RejoinNote(ClusterId cluster, String clusterName, Address address, long l
         ClusterId cluster = new ClusterId(in.i64());
         String name = in.text();
         Address address = Address.parse(in.text());
-        long lastRetirement = 0;
         List<Address> peers = new ArrayList<>();
         while (in.remaining() > 0) {
             String peer = in.text();
             if (peer.isEmpty()) {
-                lastRetirement = in.i64();
-                break;
+                break; // An older version has appended a number.
             }
             peers.add(Address.parse(peer));
         }
-        return new RejoinNote(cluster, name, address, lastRetirement, peers);
+        return new RejoinNote(cluster, name, address, peers);
     }
 
     /** Returns false if the file could not be written. */
     boolean write(Path database) {
         ByteWriter out = new ByteWriter().i64(cluster.value()).text(clusterName).text(address.toString());
         peers.forEach(peer -> out.text(peer.toString()));
-        return SealedFile.write(database.resolve(FILE), out.text("").i64(lastRetirement));
+        return SealedFile.write(database.resolve(FILE), out);
     }
 
     /** Returns false if the file remains. */

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * data ({@link LastCopyCheck}). A node that ends before it is admitted puts the database back.
  *
  * <p>The members cannot know of writes that only this node has. A database that still opens is therefore used until
- * the peers have its writes. After the rebuild, only those files are deleted whose writes the cluster has.
+ * the peers have its writes. It then stays on the disk as a whole.
  */
 public final class SelfReplacement {
     private static final Logger LOG = LoggerFactory.getLogger(SelfReplacement.class);
@@ -51,14 +51,6 @@ public final class SelfReplacement {
     private Optional<RejoinNote> storedNote = Optional.empty();
     private ClusterState notedState;
     private boolean wasNotAdmitted;
-    private volatile boolean holdsRetirement = true;
-
-    /**
-     * A database that was set aside.
-     *
-     * @param lastRetirement the latest actor retirement in which its member is known to have taken part
-     */
-    public record DamagedDatabase(Path path, long lastRetirement) {}
 
     SelfReplacement(Config config, Path directory) {
         DataDirectory data = new DataDirectory(directory.toAbsolutePath().normalize());
@@ -163,8 +155,7 @@ public final class SelfReplacement {
                                 Stream.concat(options.get(NodeOptions.CONTACT_POINTS).stream(), note.peers().stream())
                                         .distinct()
                                         .toList()))
-                .orElse(options)
-                .with(NodeOptions.HOLDS_RETIREMENT, () -> holdsRetirement);
+                .orElse(options);
     }
 
     /** Returns the reason to stop the node, if its database has a file that cannot be repaired. */
@@ -176,11 +167,6 @@ public final class SelfReplacement {
                                 StorageErrorType.CORRUPTION,
                                 database.resolve(table)
                                         + " cannot be repaired. Check the disk. When the node starts again with the same directory and address, it is rebuilt from the other members"));
-    }
-
-    /** Sets whether actor retirement has to wait, because it would hide which writes of a damaged database the cluster lacks. */
-    public void holdRetirement(boolean holds) {
-        holdsRetirement = holds;
     }
 
     /** Lets the next start replace the database. */
@@ -215,23 +201,16 @@ public final class SelfReplacement {
     }
 
     /** Returns the databases of a cluster that were set aside, oldest first. */
-    public List<DamagedDatabase> damagedDatabases(ClusterId cluster) {
+    public List<Path> damagedDatabases(ClusterId cluster) {
         return setAside.databases().stream()
-                .flatMap(damaged -> RejoinNote.read(damaged)
+                .filter(damaged -> RejoinNote.read(damaged)
                         .filter(note -> note.cluster().equals(cluster))
-                        .map(note -> new DamagedDatabase(damaged, note.lastRetirement()))
-                        .stream())
+                        .isPresent())
                 .toList();
     }
 
-    /** See {@link SetAsideDatabases#discard}. */
-    public void discard(Path damaged) throws IOException {
-        setAside.discard(damaged);
-    }
-
-    /** See {@link SetAsideDatabases#deleteDiscardedFile}. */
-    public boolean deleteDiscardedFile() throws IOException {
-        return setAside.deleteDiscardedFile();
+    public SetAsideDatabases setAside() {
+        return setAside;
     }
 
     /** Closes the engine, which nothing else may be using, and undoes a replacement that the cluster has not admitted. */

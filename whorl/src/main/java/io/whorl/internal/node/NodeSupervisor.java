@@ -95,8 +95,7 @@ final class NodeSupervisor {
         this.isRejoining = resources.configure(config).find(NodeOptions.REJOINS).isPresent();
         this.replacement = resources
                 .replacement()
-                .map(own -> new ReplacementMonitor(
-                        own, node, lane, platform, threads.named("cleanup"), damage -> onDamaged(own, damage)));
+                .map(own -> new ReplacementMonitor(own, node, lane, damage -> onDamaged(own, damage)));
     }
 
     /** @throws StartFailedException if the protocol cannot start; the node is then closed */
@@ -183,6 +182,7 @@ final class NodeSupervisor {
                         .map(member -> member.id() + "@" + member.address())
                         .toList());
         replacement.ifPresent(ReplacementMonitor::start);
+        new LossConsentMonitor(storage.lossConsent(), node.dataReports().newSurvey(), lane).start();
         admitted.complete(state);
         rollingRestart.start();
         // A member that was removed while it was down must learn that before the application writes to it.

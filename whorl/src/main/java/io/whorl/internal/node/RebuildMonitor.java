@@ -2,7 +2,6 @@ package io.whorl.internal.node;
 
 import io.whorl.core.congestion.Backoff;
 import io.whorl.core.node.NodeMonitor;
-import io.whorl.core.ring.Member;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.RebalanceProgress;
@@ -95,7 +94,7 @@ final class RebuildMonitor {
                     node.id(),
                     slotsLeft);
         }
-        boolean stuck = now - progressAt >= STALL_TIMEOUT_NANOS && !allMembersReachable(node, state);
+        boolean stuck = now - progressAt >= STALL_TIMEOUT_NANOS && !node.areAllMembersReachable(state);
         if (stuck || now - deadline >= 0) {
             LOG.warn(
                     "node {} is ready without its share of the data: {} slots are left to rebuild{}. Do not stop"
@@ -107,11 +106,5 @@ final class RebuildMonitor {
             return;
         }
         lane.schedule(delayNanos, () -> poll(POLL_BACKOFF.nextDelay(delayNanos)));
-    }
-
-    static boolean allMembersReachable(NodeMonitor node, ClusterState state) {
-        return state.members().stream()
-                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
-                .allMatch(member -> node.isReachable(member.id()));
     }
 }

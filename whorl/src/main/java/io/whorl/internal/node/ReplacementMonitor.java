@@ -9,10 +9,8 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.host.SelfReplacement;
-import io.whorl.internal.platform.Platform;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,17 +38,12 @@ final class ReplacementMonitor {
     private int pollsForPeers;
     private volatile boolean started;
 
-    ReplacementMonitor(
-            SelfReplacement replacement,
-            Node node,
-            Lane lane,
-            Platform platform,
-            ThreadFactory threads,
-            Consumer<StorageException> stop) {
+    ReplacementMonitor(SelfReplacement replacement, Node node, Lane lane, Consumer<StorageException> stop) {
+
         this.replacement = replacement;
         this.node = node.monitor();
         this.survey = node.dataReports().survey();
-        this.cleanup = new DamagedFileCleanup(replacement, node, lane, platform, threads);
+        this.cleanup = new DamagedFileCleanup(replacement, node, lane);
         this.lane = lane;
         this.stop = stop;
     }

@@ -17,26 +17,29 @@ class RejoinNoteTest {
 
     @Test
     void a_note_is_read_as_written() {
-        note(7).write(database);
+        note().write(database);
 
-        assertThat(RejoinNote.read(database)).contains(note(7));
+        assertThat(RejoinNote.read(database)).contains(note());
     }
 
     @Test
-    void a_note_that_ends_with_the_peers_knows_of_no_retirement() {
+    void the_number_that_an_older_version_appends_is_ignored() {
         SealedFile.write(
                 database.resolve("REJOIN"),
-                new ByteWriter().i64(5).text("shop").text("a:1").text("b:2").text("c:3"));
+                new ByteWriter()
+                        .i64(5)
+                        .text("shop")
+                        .text("a:1")
+                        .text("b:2")
+                        .text("c:3")
+                        .text("")
+                        .i64(7));
 
-        assertThat(RejoinNote.read(database)).contains(note(0));
+        assertThat(RejoinNote.read(database)).contains(note());
     }
 
-    private static RejoinNote note(long lastRetirement) {
+    private static RejoinNote note() {
         return new RejoinNote(
-                new ClusterId(5),
-                "shop",
-                Address.parse("a:1"),
-                lastRetirement,
-                List.of(Address.parse("b:2"), Address.parse("c:3")));
+                new ClusterId(5), "shop", Address.parse("a:1"), List.of(Address.parse("b:2"), Address.parse("c:3")));
     }
 }

@@ -7,12 +7,11 @@ import io.whorl.api.Codec;
 import io.whorl.api.Registers;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
-import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.node.ReplicaReadCheck;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.state.ClusterState;
-import io.whorl.core.store.StoredWrites;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.NodeMemory;
 import io.whorl.internal.host.NodeResources;
@@ -21,9 +20,7 @@ import io.whorl.internal.lane.LaneGroup;
 import io.whorl.storage.HeapStorageEngine;
 import io.whorl.support.Waits;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -32,6 +29,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ReplicaReadCheckTest {
+    private static final byte REGISTER_TAG = 'w';
+
     private final StorageEngine engine = new HeapStorageEngine();
     private LaneGroup lanes;
     private EmbeddedNode node;
@@ -69,7 +68,7 @@ class ReplicaReadCheckTest {
 
     @Test
     void intact_values_and_registers_of_every_kind_pass() throws Exception {
-        assertThat(unreadBuckets()).isEmpty();
+        assertThat(isReadable()).isTrue();
     }
 
     @Test
@@ -78,23 +77,24 @@ class ReplicaReadCheckTest {
         byte[] lastRegister = null;
         try (StorageEngine.Cursor cursor = engine.scan(Space.META, new byte[0], new byte[] {-1})) {
             while (cursor.next()) {
-                lastRegister = StoredWrites.isRegister(Space.META, cursor.key()) ? cursor.key() : lastRegister;
+                lastRegister =
+                        cursor.key()[0] == REGISTER_TAG && cursor.key().length > 12 ? cursor.key() : lastRegister;
             }
         }
         WriteBatch damage = new WriteBatch();
         damage.put(Space.META, lastRegister, new byte[] {1, 2, 3});
         engine.apply(damage);
 
-        assertThat(unreadBuckets()).isNotEmpty().doesNotContain("carts");
+        assertThat(isReadable()).isFalse();
     }
 
     @Test
-    void a_damaged_value_on_a_later_page_of_the_sole_reader_fails_only_its_bucket() throws Exception {
+    void a_damaged_value_on_a_later_page_of_the_sole_reader_fails_the_check() throws Exception {
         Bucket<String, String> carts = node.bucket("carts", Codec.utf8(), Codec.utf8());
         for (int key = 0; key < 5_000; key++) {
             carts.put("k" + key, "a value");
         }
-        assertThat(unreadBuckets()).isEmpty();
+        assertThat(isReadable()).isTrue();
         byte[] key = null;
         byte[] value = null;
         try (StorageEngine.Cursor cursor = engine.scan(Space.RECORDS, new byte[0], new byte[] {-1})) {
@@ -106,17 +106,13 @@ class ReplicaReadCheckTest {
         value[value.length - 6] ^= 1;
         engine.apply(new WriteBatch().put(Space.RECORDS, key, value));
 
-        assertThat(unreadBuckets()).containsOnly("carts");
+        assertThat(isReadable()).isFalse();
     }
 
-    private List<String> unreadBuckets() throws Exception {
+    private boolean isReadable() throws Exception {
         ClusterState state = node.protocol().state().orElseThrow();
-        CompletableFuture<Set<ReplicaId>> result = new CompletableFuture<>();
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
         lanes.cluster().execute(new ReplicaReadCheck(node.protocol(), lanes.cluster(), state, result::complete)::start);
-        Set<ReplicaId> unread = ReplicaReadCheck.replicasToRead(state);
-        unread.removeAll(result.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS));
-        return unread.stream()
-                .map(replica -> state.bucket(replica.bucket()).orElseThrow().name())
-                .toList();
+        return result.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS);
     }
 }

@@ -1,6 +1,7 @@
 package io.whorl.benchmarks.sidebyside.contender;
 
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageCache;
@@ -68,6 +69,11 @@ final class CountingStorageEngine implements StorageEngine {
     @Override
     public List<ReplicaId> replicasWithLostEntries() {
         return storage.replicasWithLostEntries();
+    }
+
+    @Override
+    public LossConsent lossConsent() {
+        return storage.lossConsent();
     }
 
     @Override

@@ -85,8 +85,8 @@ public final class HealthTracker {
     }
 
     /**
-     * Quarantines the replica because data is unreadable. The quarantine survives restarts until the replica is
-     * rebuilt.
+     * Quarantines the replica because data is unreadable. The quarantine survives restarts until the replica is rebuilt. For
+     * a damaged file, that holds only once the salvage has begun: until then, a start with the intact file finds nothing lost.
      */
     public QuarantinedException quarantine(RuntimeException cause) {
         if (cause instanceof MalformedBytesException malformed) {
@@ -97,8 +97,9 @@ public final class HealthTracker {
         mark = HealthMark.unreadable("replica " + id + " of bucket '" + bucket.name()
                 + "' holds something that cannot be read: " + cause.getMessage());
         markStored = false;
-        // If the disk is full, the first step of the salvage stores the mark before it changes anything.
-        StorageFailure.runUnlessFull(this::storeMark);
+        // If the mark is not stored here, the first step of the salvage stores it before it changes anything.
+        StorageFailure.runUnlessFull(
+                StorageFailure.isCorruption(cause) ? () -> storage.apply(originRemoval()) : this::storeMark);
         return new QuarantinedException(mark.reason(), cause);
     }
 
@@ -110,12 +111,19 @@ public final class HealthTracker {
         markStored = true;
     }
 
+    /** Returns true if the replica is quarantined, and its salvage will begin by storing that. */
+    public boolean isQuarantineUnstored() {
+        return !isReadable() && !markStored;
+    }
+
     private void storeMark() {
-        // Remove the origin, because the replica's subtotals may differ from the copies that its peers have.
-        storage.apply(new WriteBatch()
-                .put(Space.META, ReplicaKeys.health(id), StoredValueCodec.sealHealth(mark))
-                .delete(Space.META, ReplicaKeys.origin(id)));
+        storage.apply(originRemoval().put(Space.META, ReplicaKeys.health(id), StoredValueCodec.sealHealth(mark)));
         markStored = true;
+    }
+
+    /** A quarantined replica's subtotals may differ from the copies that its peers have. */
+    private WriteBatch originRemoval() {
+        return new WriteBatch().delete(Space.META, ReplicaKeys.origin(id));
     }
 
     /**

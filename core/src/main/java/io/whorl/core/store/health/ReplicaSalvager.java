@@ -174,9 +174,10 @@ final class ReplicaSalvager {
     }
 
     /** Giving up a range is the last resort, because this replica may have the only copy of its intact entries. */
-    private static void requireBeyondRepair(StorageException e) {
-        if (StorageFailure.requireCorruption(e).isRepairable()) {
-            throw e;
+    private void requireBeyondRepair(StorageException e) {
+        if (StorageFailure.requireCorruption(e).isRepairable()
+                || !storage.lossConsent().coversRange(id)) {
+            throw StorageException.repairable(e.getMessage(), e);
         }
     }
 

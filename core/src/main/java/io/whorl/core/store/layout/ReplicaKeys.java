@@ -174,13 +174,6 @@ public final class ReplicaKeys {
         return bytes;
     }
 
-    /** Returns the replica of a meta key, if that is the key of a checkpoint or of its copy. */
-    public static Optional<ReplicaId> replicaOfSeen(byte[] metaKey) {
-        return isOfReplica(metaKey) && (metaKey[0] == SEEN || metaKey[0] == SEEN_COPY)
-                ? replicaAt(metaKey, 1)
-                : Optional.empty();
-    }
-
     public static Actor actorOfSeen(byte[] stored) {
         return actor(ByteBuffer.wrap(stored, 1 + REPLICA_BYTES, ACTOR_BYTES));
     }
@@ -332,10 +325,6 @@ public final class ReplicaKeys {
         byte[] bytes = tagged(REGISTER, replica, key.length);
         System.arraycopy(key, 0, bytes, 1 + REPLICA_BYTES, key.length);
         return bytes;
-    }
-
-    public static boolean isRegister(byte[] metaKey) {
-        return isOfReplica(metaKey) && metaKey[0] == REGISTER;
     }
 
     public static byte[] keyOfRegister(byte[] stored) {

@@ -1,4 +1,4 @@
-package io.whorl.internal.node;
+package io.whorl.core.node;
 
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
@@ -17,19 +17,17 @@ import io.whorl.core.state.ClusterState;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Scans all registers, and the values of the partitions that are not rebuilt yet or have one replica. The members' reports cannot show that
- * these are readable, because a member notices damage only when it reads the data. An instance runs once, on the cluster lane.
+ * Scans all registers, and all replicas of the partitions that are not rebuilt yet or have one replica. The members' reports
+ * cannot show that these are readable, because a member notices damage only when it reads the data. An instance runs once, on
+ * the cluster lane.
  */
-final class ReplicaReadCheck {
-    /** Registers are read from a majority regardless of this quorum. */
-    private static final CoordinatorOptions OPTIONS = CoordinatorOptions.of(1, 10_000_000_000L);
+public final class ReplicaReadCheck {
 
+    private static final long TIMEOUT_NANOS = 10_000_000_000L;
     private static final int KEYS_PER_PAGE = 256;
     private static final byte[] NO_KEY = {};
 
@@ -37,21 +35,20 @@ final class ReplicaReadCheck {
     private final Lane lane;
     private final ClusterState state;
     private final Deque<ReplicaId> pending;
-    private final Set<ReplicaId> readable = new TreeSet<>();
-    private final Consumer<Set<ReplicaId>> onChecked;
+    private final Consumer<Boolean> onChecked;
 
-    /** @param onChecked receives the replicas that were read to their end */
-    ReplicaReadCheck(Gateway gateway, Lane lane, ClusterState state, Consumer<Set<ReplicaId>> onChecked) {
+    /** @param onChecked receives true if all replicas were read to their end */
+    public ReplicaReadCheck(Gateway gateway, Lane lane, ClusterState state, Consumer<Boolean> onChecked) {
         this.gateway = gateway;
         this.lane = lane;
         this.state = state;
-        this.pending = new ArrayDeque<>(replicasToRead(state));
+        this.pending = replicasToRead(state);
         this.onChecked = onChecked;
     }
 
-    /** Returns a new set of the replicas that need the check. A bounded bucket may lose any value, so it needs none. */
-    static Set<ReplicaId> replicasToRead(ClusterState state) {
-        Set<ReplicaId> replicas = new TreeSet<>();
+    /** Returns the replicas that need the check. A bounded bucket may lose any value, so it needs none. */
+    private static Deque<ReplicaId> replicasToRead(ClusterState state) {
+        Deque<ReplicaId> replicas = new ArrayDeque<>();
         for (BucketDefinition bucket : state.buckets()) {
             for (int partition = 0; partition < state.ring().partitions(); partition++) {
                 ReplicaSlots slots = state.slots(bucket, partition);
@@ -65,13 +62,13 @@ final class ReplicaReadCheck {
         return replicas;
     }
 
-    void start() {
+    public void start() {
         readAfter(NO_KEY);
     }
 
     private void readAfter(byte[] key) {
         if (pending.isEmpty()) {
-            onChecked.accept(readable);
+            onChecked.accept(true);
             return;
         }
         BucketDefinition bucket = state.bucket(pending.element().bucket()).orElseThrow();
@@ -87,7 +84,10 @@ final class ReplicaReadCheck {
     }
 
     private <P> void read(BucketDefinition bucket, KeyRequest<P> request, Function<P, byte[]> lastKey) {
-        gateway.submit(bucket, request, OPTIONS, new Callback<>() {
+        // Registers are read from a majority regardless of this quorum.
+        int quorum = Math.max(
+                1, state.slots(bucket, pending.element().partition()).readers().size());
+        gateway.submit(bucket, request, CoordinatorOptions.of(quorum, TIMEOUT_NANOS), new Callback<>() {
             @Override
             public void onSuccess(P page) {
                 lane.schedule(0, () -> onPage(lastKey.apply(page)));
@@ -95,21 +95,15 @@ final class ReplicaReadCheck {
 
             @Override
             public void onFailure(Failure failure) {
-                lane.schedule(0, () -> skip(bucket));
+                lane.schedule(0, () -> onChecked.accept(false));
             }
         });
     }
 
     private void onPage(byte[] lastKey) {
         if (lastKey == null) {
-            readable.add(pending.remove());
+            pending.remove();
         }
         readAfter(lastKey == null ? NO_KEY : lastKey);
-    }
-
-    /** Each further partition could cost another timeout. */
-    private void skip(BucketDefinition bucket) {
-        pending.removeIf(replica -> replica.bucket() == bucket.number());
-        readAfter(NO_KEY);
     }
 }

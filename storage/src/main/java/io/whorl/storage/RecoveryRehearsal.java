@@ -1,0 +1,64 @@
+package io.whorl.storage;
+
+import io.whorl.storage.directory.DataDirectory;
+import io.whorl.storage.directory.DurableMarker;
+import io.whorl.storage.files.TableFile;
+import java.io.File;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.DBOptions;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WALRecoveryMode;
+
+/**
+ * Recovers a database in read-only mode first, which changes no file. A real recovery stops at the first damaged record of the
+ * log, and then deletes the log with all later batches. It also deletes the tables that a truncated manifest does not name.
+ */
+final class RecoveryRehearsal {
+
+    private RecoveryRehearsal() {}
+
+    /**
+     * Throws if a recovery would lose synced batches, or if a table file is missing or short.
+     *
+     * @param minSequence a sequence number that has to be recovered even if it was not synced
+     */
+    static void run(Path database, long minSequence, DBOptions options, List<ColumnFamilyDescriptor> families)
+            throws RocksDBException {
+        OptionalLong durable = DurableMarker.sequenceIn(new DataDirectory(database.getParent()).durableMarker());
+        long required = Math.max(minSequence, durable.orElse(0));
+        try (DBOptions rehearsing = new DBOptions(options)) {
+            if (durable.isEmpty()) {
+                // Any batch may have been synced, so only the torn end that a crash leaves is tolerated.
+                rehearsing.setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords);
+            }
+            // Closing the database closes the handles of its column families too.
+            try (RocksDB db = RocksDB.openReadOnly(rehearsing, database.toString(), families, new ArrayList<>())) {
+                if (db.getLatestSequenceNumber() < required) {
+                    throw TableFile.corruption("the log or the manifest has lost batches that had been synced");
+                }
+                requireWholeTables(database, db);
+            }
+        }
+        // An older version protects its recovery with hard links, and leaves them behind if it is killed.
+        File[] links = database.toFile().listFiles((parent, name) -> name.startsWith("unrecovered-"));
+        Stream.ofNullable(links).flatMap(Arrays::stream).forEach(File::delete);
+    }
+
+    /** RocksDB itself checks only the files that it opens in advance. */
+    private static void requireWholeTables(Path database, RocksDB db) throws RocksDBException {
+        for (LiveFileMetaData table : db.getLiveFilesMetaData()) {
+            File file = new File(database.toFile(), table.fileName());
+            if (file.length() < table.size()) {
+                throw TableFile.corruption(file + " is missing, or shorter than its " + table.size() + " bytes");
+            }
+        }
+    }
+}
