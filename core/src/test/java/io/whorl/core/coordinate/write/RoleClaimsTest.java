@@ -16,6 +16,8 @@ import io.whorl.core.version.DotSet;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the rules that keep two nodes from coordinating at once. The first node runs them, and the test makes its rival's claims. */
 class RoleClaimsTest extends KeyRaceFixture {
@@ -182,5 +184,43 @@ class RoleClaimsTest extends KeyRaceFixture {
         release(List.of(update("book+pen+ink", read(first, 1))));
 
         assertThat(rounds()).isGreaterThan(before);
+    }
+
+    @Test
+    void a_coordinator_claims_the_role_again_when_a_peer_has_come_back() {
+        start(BucketOptions.builder());
+        long before = rounds();
+        world.cut(first, second);
+        world.run(3_000);
+        world.heal();
+        world.run(5_000);
+
+        release(List.of(update("book+pen", read(first, 1))));
+
+        assertThat(rounds()).isGreaterThan(before);
+    }
+
+    @Test
+    void a_round_is_not_repeated_for_an_epoch_with_the_same_slots() {
+        start(BucketOptions.builder());
+
+        assertFurtherRounds(updateWhileClaiming(), 0, () -> first.bucket("other", BucketOptions.defaults()));
+    }
+
+    @ParameterizedTest(name = "{0} ms after a grant to that node: {1}")
+    @CsvSource({"3000, true, true", "0, false, true", "3000, false, false"})
+    void a_delete_waits_for_a_node_that_may_have_the_role(long millis, boolean isSuccessor, boolean waits) {
+        start(BucketOptions.builder());
+        world.run(30_000);
+        claim(third, 1);
+        claim(isSuccessor ? third : second, 2);
+        world.run(millis);
+        world.holds = sent -> sent.to() == third && isWrite(sent);
+
+        RecordingCallback<WriteResult> delete = first.write(bucket, KEY, Mutation.delete(), 0);
+        world.run(20);
+
+        assertThat(delete.isDone()).isEqualTo(!waits);
+        release(List.of(delete));
     }
 }
