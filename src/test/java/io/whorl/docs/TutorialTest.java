@@ -24,6 +24,7 @@ class TutorialTest {
             crashAndRestart(cluster);
             writeOnBothSides(cluster);
             mergeSiblings(cluster);
+            assertThat(carts(cluster, 2).get("alice")).hasValue(Cart.of("book", "cup", "lamp", "pen", "tea"));
         }
     }
 

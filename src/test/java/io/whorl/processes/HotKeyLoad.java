@@ -2,7 +2,6 @@ package io.whorl.processes;
 
 import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.whorl.api.UnresolvedSiblingsException;
 import io.whorl.support.LoadPacer;
@@ -201,23 +200,13 @@ final class HotKeyLoad implements AutoCloseable {
     }
 
     /**
-     * Fails the test if there are violations. The nodes pass over a silent node, so if the machine has stalled a process,
-     * the violations prove nothing and the test is skipped instead. The cluster must keep its logs.
+     * Returns how often the nodes have logged a stall. The nodes pass over a stalled node, which may break the order of a
+     * key's writes. The cluster must keep its logs.
      */
-    static void assertNone(List<String> violations, String when, ProcessCluster cluster) throws IOException {
-        if (violations.isEmpty()) {
-            return;
-        }
-        String report = "violations " + when + ": " + violations;
-        List<String> stalls = cluster.logLines().stream()
+    static long countStalls(ProcessCluster cluster) throws IOException {
+        return cluster.logLines().stream()
                 .filter(line -> line.contains(" has not run for ") || line.contains(" has stopped answering requests"))
-                .toList();
-        if (stalls.isEmpty()) {
-            throw new AssertionError(report);
-        }
-        String message = "skipped: " + report + ", but the machine has stalled a node: " + stalls;
-        System.out.println(message);
-        abort(message);
+                .count();
     }
 
     private void expect(String verb, String key, Predicate<String> isCorrect, String history) {

@@ -128,10 +128,13 @@ class TwoVersionsTest {
                 cluster.startUntilServing(nodes[step]);
                 String prefix = "step" + step + "-";
                 boolean isUpgraded = step == 1;
-                loads.add(isUpgraded ? runHotKeys(prefix, cluster, clients) : runUndisturbed(prefix, cluster, clients));
+                loads.add(
+                        isUpgraded ? runUpgraded(prefix, cluster, clients) : runUndisturbed(prefix, cluster, clients));
             }
             for (HotKeyLoad load : loads) {
-                HotKeyLoad.assertNone(load.check(cluster.allServing()), "after the rollback", cluster);
+                assertThat(load.check(cluster.allServing()))
+                        .as("violations after the rollback")
+                        .isEmpty();
             }
         } finally {
             for (ChildProcess client : clients) {
@@ -147,10 +150,12 @@ class TwoVersionsTest {
     private static HotKeyLoad runUndisturbed(String prefix, ProcessCluster cluster, List<ChildProcess> clients)
             throws InterruptedException, IOException {
         for (int attempt = 1; attempt <= MAX_HOT_KEY_LOADS; attempt++) {
+            long stallsBefore = HotKeyLoad.countStalls(cluster);
             long endedBefore = countLogLines(cluster, "is back after being suspected|responds to this node again");
             HotKeyLoad load = runHotKeys(prefix + attempt + "-", cluster, clients);
             boolean wasDisturbed = load.slowestRequest().compareTo(RELEASED_CHECK_TIMEOUT) >= 0
-                    || countLogLines(cluster, "[Rr]equests prefer other nodes") > endedBefore;
+                    || countLogLines(cluster, "[Rr]equests prefer other nodes") > endedBefore
+                    || HotKeyLoad.countStalls(cluster) > stallsBefore;
             if (!wasDisturbed
                     || load.hasFailedRequest()
                     || load.check(cluster.allServing()).isEmpty()) {
@@ -160,6 +165,21 @@ class TwoVersionsTest {
             System.out.println("repeating a load that met a slow node: " + load.violations());
         }
         return abort("skipped: the machine has slowed down a node in " + MAX_HOT_KEY_LOADS + " loads in a row");
+    }
+
+    /** Runs a load on nodes of the current version. Repeats it on new keys if a stall of a node has broken the order. */
+    private static HotKeyLoad runUpgraded(String prefix, ProcessCluster cluster, List<ChildProcess> clients)
+            throws InterruptedException, IOException {
+        for (int attempt = 1; ; attempt++) {
+            long stallsBefore = HotKeyLoad.countStalls(cluster);
+            HotKeyLoad load = runHotKeys(prefix + attempt + "-", cluster, clients);
+            if (attempt == MAX_HOT_KEY_LOADS
+                    || HotKeyLoad.countStalls(cluster) == stallsBefore
+                    || load.check(cluster.allServing()).isEmpty()) {
+                return load;
+            }
+            System.out.println("repeating a load that met a stalled node: " + load.violations());
+        }
     }
 
     private static long countLogLines(ProcessCluster cluster, String regex) throws IOException {

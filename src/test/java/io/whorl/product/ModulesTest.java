@@ -2,7 +2,6 @@ package io.whorl.product;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.whorl.support.JavaCommand;
 import io.whorl.support.Waits;
@@ -87,13 +86,13 @@ class ModulesTest {
                 .filter(entry -> Path.of(entry)
                         .getFileName()
                         .toString()
-                        .matches("(whorl-|jackson|netty|rocksdbjni|slf4j).*(?<!tests)\\.jar"))
+                        .matches("(whorl-(?!test-support)|jackson|netty|rocksdbjni|slf4j).*(?<!tests)\\.jar"))
                 .toList();
         boolean described = ModuleFinder.of(jars.stream().map(Path::of).toArray(Path[]::new))
                 .find("io.whorl")
                 .filter(module -> !module.descriptor().isAutomatic())
                 .isPresent();
-        assumeThat(described).as("Whorl's jars are complete").isTrue();
+        assertThat(described).as("the jar of io.whorl has a module descriptor").isTrue();
     }
 
     @Test
