@@ -125,7 +125,7 @@ class PemDamageTest {
         Path file = shop.write("whole.pem", completePem);
         String encoded = Base64.getEncoder().encodeToString(node.key().getBytes(StandardCharsets.UTF_8));
         for (String text : List.of(completePem, node.key(), encoded)) {
-            Path content = Path.of(text.replace("\n", " "));
+            Path content = Path.of(text.replace("\n", " ").strip()); // Windows rejects a trailing space
             for (TlsSettings.PemFileSource files : List.of(
                     new TlsSettings.PemFileSource(content, file, Optional.empty()),
                     new TlsSettings.PemFileSource(file, content, Optional.empty()),
