@@ -24,6 +24,8 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
+    <!-- Only the files that differ from this commit are checked. NONE means all files. -->
+    <whorl.format.since>NONE</whorl.format.since>
   </properties>
 
   <build>
@@ -35,6 +37,7 @@
         <configuration>
           <!-- "mvn spotless:apply" formats each file in its own module. -->
           <applySkip>true</applySkip>
+          <ratchetFrom>${whorl.format.since}</ratchetFrom>
           <java>
             <includes>
               <include>*/src/main/java/**/*.java</include>
@@ -42,7 +45,7 @@
               <include>*/*/src/main/java/**/*.java</include>
               <include>*/*/src/test/java/**/*.java</include>
               <include>src/test/java/**/*.java</include>
-              <include>src/test/support/**/*.java</include>
+              <include>src/test/support/java/**/*.java</include>
             </includes>
             <excludes>
               <!-- Has another parent, and its own check. -->
@@ -66,30 +69,24 @@
   </build>
 
   <profiles>
-    <!-- Formatting all sources takes a minute of CPU time. So in a Git clone, only -Dtests=all checks the files that
+    <!-- Formatting all sources takes a minute of CPU time. So in a Git clone, only -Prelease checks the files that
          have not changed since the last commit. -->
     <profile>
       <id>uncommitted</id>
       <activation>
-        <property>
-          <name>tests</name>
-          <value>!all</value>
-        </property>
         <file>
           <exists>${basedir}/.git/HEAD</exists>
         </file>
       </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <configuration>
-              <ratchetFrom>HEAD</ratchetFrom>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
+      <properties>
+        <whorl.format.since>HEAD</whorl.format.since>
+      </properties>
+    </profile>
+    <profile>
+      <id>release</id>
+      <properties>
+        <whorl.format.since>NONE</whorl.format.since>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -38,6 +38,7 @@
     <module>extensions/bom</module>
     <module>core</module>
     <module>pom-format.xml</module>
+    <module>src/test/support</module>
     <module>storage</module>
     <module>transport</module>
     <module>whorl</module>
@@ -66,7 +67,8 @@
 
     <slf4j.version>2.0.20</slf4j.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <!-- 4.2.20 to 4.2.22 leak the class loader, and fail RedeployTest. See docs/internals/dependencies.md. -->
+    <netty.version>4.2.19.Final</netty.version>
     <protobuf.version>4.36.2</protobuf.version>
 
     <hash4j.version>0.31.0</hash4j.version>
@@ -77,8 +79,8 @@
     <archunit.version>1.5.0</archunit.version>
     <bouncycastle.version>1.87</bouncycastle.version>
 
-    <jackson.version>2.21.9</jackson.version>
-    <jackson3.version>3.1.8</jackson3.version>
+    <jackson.version>2.21.10</jackson.version>
+    <jackson3.version>3.1.10</jackson3.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
 
@@ -92,7 +94,7 @@
     <whorl.doclint.packages>io.whorl,io.whorl.*</whorl.doclint.packages>
     <!-- Overridden by each published module. -->
     <whorl.module.name>io.whorl.unnamed</whorl.module.name>
-    <!-- A module with a descriptor sets this to "verify", and declares exec-maven-plugin. It also sets
+    <!-- A module with a descriptor sets this to "package", and declares exec-maven-plugin. It also sets
          maven.jar.forceCreation, which drops the descriptor that the previous build added. -->
     <whorl.phase.module-info>none</whorl.phase.module-info>
 
@@ -104,16 +106,13 @@
     <whorl.jvm.pages/>
     <!-- Most tests finish before the optimizing JIT compiler (C2) pays off. -->
     <whorl.test.jit>-XX:TieredStopAtLevel=1</whorl.test.jit>
-    <!-- Speeds up class loading. The profile "release" has the bytecode verified. -->
-    <whorl.test.verification>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</whorl.test.verification>
+    <!-- The number of processors that the tests and their child JVMs see. -1 means those of the machine. -->
+    <whorl.test.processors>-1</whorl.test.processors>
     <!-- For long computations: C2 with less inlining. With default inlining, JIT compilation takes half of the CPU time
          of 30 simulated seeds. -->
     <whorl.jit.frugal>-XX:FreqInlineSize=50 -XX:InlineSmallCode=400 -XX:MaxInlineLevel=5</whorl.jit.frugal>
-    <!-- For the modules whose slow tests are CPU-bound. The profile "release" switches them to C2. -->
-    <whorl.test.jit.computing>-XX:TieredStopAtLevel=1</whorl.test.jit.computing>
-    <!-- For src/test, whose CPU-bound tests are all tagged "background". On simulated clusters, C2 pays off only after
-         more than three minutes of CPU time. -->
-    <whorl.test.jit.background>${whorl.test.jit.computing}</whorl.test.jit.background>
+    <!-- For src/test, whose CPU-bound tests are all tagged "background". -->
+    <whorl.test.jit.suites>${whorl.jit.frugal}</whorl.test.jit.suites>
     <!-- mvn verify -Djacoco.skip=false measures coverage. -->
     <jacoco.skip>true</jacoco.skip>
     <whorl.test.heap>1g</whorl.test.heap>
@@ -133,6 +132,12 @@
     <excludedGroups>slow &amp; ${tests}</excludedGroups>
     <!-- The tags to run in core and testkit, whose tests mostly cannot depend on the JDK. Empty means all. -->
     <whorl.test.groups.portable/>
+    <!-- -Dtest selects a test whether Surefire or Failsafe runs it. -->
+    <it.test>${test}</it.test>
+    <failsafe.failIfNoSpecifiedTests>${surefire.failIfNoSpecifiedTests}</failsafe.failIfNoSpecifiedTests>
+    <!-- With the default MetaspaceSize, loading the classes of the tests causes several full collections. -->
+    <whorl.test.jvm>${whorl.jvm} ${whorl.jvm.pages} ${whorl.test.jit} -XX:ActiveProcessorCount=${whorl.test.processors} -XX:MetaspaceSize=128m -Xmx${whorl.test.heap}</whorl.test.jvm>
+    <whorl.test.log>warn</whorl.test.log>
 
     <!-- The profiles that run a program build one example instead of all, which avoids downloading two versions of
          Spring Boot. A module entry cannot be empty, so "simulate" and "benchmark" name the smallest example. -->
@@ -197,6 +202,11 @@
       <dependency>
         <groupId>io.whorl</groupId>
         <artifactId>whorl-console</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.whorl</groupId>
+        <artifactId>whorl-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
 
@@ -279,15 +289,6 @@
     </dependencies>
   </dependencyManagement>
 
-  <dependencies>
-    <!-- For src/test/support, which the tests of every module may use. -->
-    <dependency>
-      <groupId>org.awaitility</groupId>
-      <artifactId>awaitility</artifactId>
-      <scope>test</scope>
-    </dependency>
-  </dependencies>
-
   <build>
     <!-- Every jar contains the licence, including the jars of sources and of tests. -->
     <resources>
@@ -354,23 +355,13 @@
                 </compilerArgs>
               </configuration>
             </execution>
-            <execution>
-              <id>default-testCompile</id>
-              <configuration>
-                <compileSourceRoots>
-                  <root>${project.build.testSourceDirectory}</root>
-                  <root>${maven.multiModuleProjectDirectory}/src/test/support</root>
-                </compileSourceRoots>
-              </configuration>
-            </execution>
           </executions>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <!-- With the default MetaspaceSize, loading the classes of the tests causes several full collections. -->
-            <argLine>@{argLine} ${whorl.jvm} ${whorl.jvm.pages} ${whorl.test.jit} ${whorl.test.verification} -XX:MetaspaceSize=128m -Xmx${whorl.test.heap}</argLine>
+            <argLine>@{argLine} ${whorl.test.jvm}</argLine>
             <forkCount>${whorl.test.forks}</forkCount>
             <!-- The console shows failures and totals. Logs and stack traces are in target/surefire-reports. -->
             <statelessTestsetInfoReporter>
@@ -379,7 +370,7 @@
             <redirectTestOutputToFile>true</redirectTestOutputToFile>
             <trimStackTrace>false</trimStackTrace>
             <systemPropertyVariables>
-              <org.slf4j.simpleLogger.defaultLogLevel>warn</org.slf4j.simpleLogger.defaultLogLevel>
+              <org.slf4j.simpleLogger.defaultLogLevel>${whorl.test.log}</org.slf4j.simpleLogger.defaultLogLevel>
               <junit.jupiter.execution.timeout.default>${whorl.test.limit}</junit.jupiter.execution.timeout.default>
               <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
               <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
@@ -402,6 +393,52 @@
               <variable>WHORL_TLS</variable>
             </excludedEnvironmentVariables>
           </configuration>
+        </plugin>
+        <plugin>
+          <!-- Runs the tests that need packaged jars, with the same settings as Surefire. -->
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>3.5.4</version>
+          <configuration>
+            <includes>
+              <include>**/*Test.java</include>
+            </includes>
+            <argLine>@{argLine} ${whorl.test.jvm}</argLine>
+            <forkCount>${whorl.test.forks}</forkCount>
+            <statelessTestsetInfoReporter>
+              <disable>true</disable>
+            </statelessTestsetInfoReporter>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <trimStackTrace>false</trimStackTrace>
+            <systemPropertyVariables>
+              <org.slf4j.simpleLogger.defaultLogLevel>${whorl.test.log}</org.slf4j.simpleLogger.defaultLogLevel>
+              <junit.jupiter.execution.timeout.default>${whorl.test.limit}</junit.jupiter.execution.timeout.default>
+              <junit.jupiter.execution.timeout.mode>disabled_on_debug</junit.jupiter.execution.timeout.mode>
+              <junit.jupiter.execution.timeout.threaddump.enabled>true</junit.jupiter.execution.timeout.threaddump.enabled>
+              <whorl.testkit.waitSeconds>${whorl.test.wait}</whorl.testkit.waitSeconds>
+              <whorl.testkit.requestTimeoutSeconds>60</whorl.testkit.requestTimeoutSeconds>
+              <whorl.request-timeout>60s</whorl.request-timeout>
+              <user.home>${project.build.directory}</user.home>
+            </systemPropertyVariables>
+            <environmentVariables>
+              <HOME>${project.build.directory}</HOME>
+            </environmentVariables>
+            <excludedEnvironmentVariables>
+              <variable>WHORL_AT</variable>
+              <variable>WHORL_CLUSTER</variable>
+              <variable>WHORL_CONFIG</variable>
+              <variable>WHORL_CONTACT_POINTS</variable>
+              <variable>WHORL_MEMBERS</variable>
+              <variable>WHORL_TLS</variable>
+            </excludedEnvironmentVariables>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>integration-test</goal>
+                <goal>verify</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -473,6 +510,8 @@
             <failOnWarnings>${whorl.werror}</failOnWarnings>
             <quiet>true</quiet>
             <notimestamp>true</notimestamp>
+            <!-- The jars have module names or descriptors, but the sources are not modular. -->
+            <legacyMode>true</legacyMode>
             <additionalJOptions>
               <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
               <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
@@ -515,8 +554,7 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.2</version>
-          <!-- Adds src/main/module/module-info.java to the finished jar. This runs after Javadoc, which would otherwise
-               expect modular sources. -->
+          <!-- Adds src/main/module/module-info.java to the finished jar. -->
           <executions>
             <execution>
               <id>compile-module-info</id>
@@ -608,22 +646,6 @@
                     <include>com.fasterxml.jackson.datatype:*:*:*:compile</include>
                   </includes>
                 </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- Logs one line per module, in place of the progress output that .mvn/jvm.config turns off. Modules are
-                 built concurrently, so the line follows the module's test totals. -->
-            <id>progress</id>
-            <phase>post-integration-test</phase>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <evaluateBeanshell>
-                  <condition>org.slf4j.LoggerFactory.getLogger("module").info("Built ${project.name}"); true</condition>
-                </evaluateBeanshell>
               </rules>
             </configuration>
           </execution>
@@ -833,8 +855,6 @@
               <windowtitle>Whorl</windowtitle>
               <bottom>Apache License 2.0</bottom>
               <overview>${project.basedir}/docs/javadoc-overview.html</overview>
-              <!-- The jars have module names, but the sources are not modular. -->
-              <legacyMode>true</legacyMode>
               <sourceFileIncludes>
                 <include>io/whorl/*.java</include>
                 <include>io/whorl/api/*.java</include>
@@ -861,20 +881,11 @@
       </properties>
     </profile>
 
-    <!-- mvn verify -Prelease: also builds the sources and Javadoc jars and the SBOMs. -Dtests=all, the complete build,
-         implies it. mvn deploy -Prelease signs and publishes them. -->
+    <!-- mvn verify -Prelease: also builds the sources and Javadoc jars and the SBOMs.
+         mvn deploy -Prelease signs and publishes them. -->
     <profile>
       <id>release</id>
-      <activation>
-        <property>
-          <name>tests</name>
-          <value>all</value>
-        </property>
-      </activation>
       <properties>
-        <!-- Many slow tests are CPU-bound: they need C2. -->
-        <whorl.test.jit.computing>${whorl.jit.frugal}</whorl.test.jit.computing>
-        <whorl.test.verification/>
         <publish.allowed>true</publish.allowed>
       </properties>
       <build>
@@ -896,7 +907,7 @@
             <executions>
               <execution>
                 <id>javadoc</id>
-                <phase>verify</phase>
+                <phase>package</phase>
                 <goals>
                   <goal>jar</goal>
                 </goals>
@@ -911,7 +922,7 @@
             <executions>
               <execution>
                 <id>javadoc-license</id>
-                <phase>package</phase>
+                <phase>prepare-package</phase>
                 <goals>
                   <goal>copy-resources</goal>
                 </goals>
@@ -1010,55 +1021,46 @@
       </build>
     </profile>
 
-    <!-- .ci/run starts these tests at the lowest priority, so they may get little CPU time for many minutes. -->
+    <!-- Settings for the tests tagged "background". .ci/run starts them at the lowest priority, so they may get little
+         CPU time for many minutes. -->
     <profile>
       <id>background</id>
-      <activation>
-        <property>
-          <name>groups</name>
-          <value>background</value>
-        </property>
-      </activation>
       <properties>
         <whorl.test.limit>1h</whorl.test.limit>
         <!-- The largest models keep millions of states. -->
         <whorl.test.heap>3g</whorl.test.heap>
+        <!-- One JVM uses all cores, so that the JIT compiler works only once. -->
+        <argLine>-Djunit.jupiter.execution.parallel.enabled=true -Djunit.jupiter.execution.parallel.mode.default=concurrent</argLine>
+        <!-- The injected faults would fill the output with warnings. -->
+        <whorl.test.log>off</whorl.test.log>
       </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <!-- One JVM uses all cores, so that the JIT compiler works only once. -->
-                <junit.jupiter.execution.parallel.enabled>true</junit.jupiter.execution.parallel.enabled>
-                <junit.jupiter.execution.parallel.mode.default>concurrent</junit.jupiter.execution.parallel.mode.default>
-                <!-- The injected faults would fill the output with warnings. -->
-                <org.slf4j.simpleLogger.defaultLogLevel>off</org.slf4j.simpleLogger.defaultLogLevel>
-              </systemPropertyVariables>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
 
-    <!-- The other tests, which .ci/run starts at normal priority. -->
+    <!-- Settings for the other tests, which .ci/run starts at normal priority. -->
     <profile>
       <id>foreground</id>
-      <activation>
-        <property>
-          <name>excludedGroups</name>
-          <value>background</value>
-        </property>
-      </activation>
       <properties>
-        <whorl.test.jit.background>-XX:TieredStopAtLevel=1</whorl.test.jit.background>
+        <!-- On simulated clusters, C2 pays off only after more than three minutes of CPU time. -->
+        <whorl.test.jit.suites>-XX:TieredStopAtLevel=1</whorl.test.jit.suites>
         <!-- src/test is the last module, and its slow tests wait for other processes much of the time. -->
         <whorl.test.forks.suites>2</whorl.test.forks.suites>
         <!-- The other jobs keep the cores busy, so a second JVM would only repeat the work of C2. -->
         <whorl.test.forks.computing>1</whorl.test.forks.computing>
         <!-- Each SBOM hashes RocksDB's large jar with eight algorithms. Only the runnable jars keep theirs. -->
         <whorl.phase.sbom>none</whorl.phase.sbom>
+      </properties>
+    </profile>
+
+    <!-- A test that -Dtest names runs even if it is slow. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests>all</tests>
       </properties>
     </profile>
 

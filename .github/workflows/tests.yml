@@ -33,4 +33,6 @@ jobs:
         uses: actions/upload-artifact@v6
         with:
           name: test-reports-${{ matrix.os }}
-          path: "**/target/surefire-reports/"
+          path: |
+            **/target/surefire-reports/
+            **/target/failsafe-reports/

@@ -26,6 +26,7 @@
     <!-- As in the root pom, which is not this module's parent: tests tagged "slow" run only with -Dtests=all. -->
     <tests>any()</tests>
     <excludedGroups>slow &amp; ${tests}</excludedGroups>
+    <whorl.test.processors>-1</whorl.test.processors>
   </properties>
 
   <dependencies>
@@ -79,29 +80,9 @@
     </testResources>
     <plugins>
       <plugin>
-        <!-- Logs the name of the module, as the root pom does for the other modules. -->
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
-        <executions>
-          <execution>
-            <phase>post-integration-test</phase>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <evaluateBeanshell>
-                  <condition>org.slf4j.LoggerFactory.getLogger("module").info("Built ${project.name}"); true</condition>
-                </evaluateBeanshell>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:MetaspaceSize=128m --enable-native-access=ALL-UNNAMED -Xmx512m</argLine>
+          <argLine>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:ActiveProcessorCount=${whorl.test.processors} -XX:MetaspaceSize=128m --enable-native-access=ALL-UNNAMED -Xmx512m</argLine>
           <statelessTestsetInfoReporter>
             <disable>true</disable>
           </statelessTestsetInfoReporter>
@@ -126,4 +107,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- A test that -Dtest names runs even if it is slow. -->
+    <profile>
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests>all</tests>
+      </properties>
+    </profile>
+  </profiles>
 </project>

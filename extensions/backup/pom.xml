@@ -19,7 +19,7 @@
   <properties>
     <whorl.module.name>io.whorl.backup</whorl.module.name>
     <whorl.test.forks>2</whorl.test.forks>
-    <whorl.phase.module-info>verify</whorl.phase.module-info>
+    <whorl.phase.module-info>package</whorl.phase.module-info>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 
@@ -44,6 +44,11 @@
     <dependency>
       <groupId>io.whorl</groupId>
       <artifactId>whorl-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.whorl</groupId>
+      <artifactId>whorl-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -217,12 +217,6 @@
   <profiles>
     <profile>
       <id>release</id>
-      <activation>
-        <property>
-          <name>tests</name>
-          <value>all</value>
-        </property>
-      </activation>
       <properties>
         <publish.allowed>true</publish.allowed>
       </properties>

@@ -18,7 +18,7 @@
 
   <properties>
     <whorl.module.name>io.whorl.console</whorl.module.name>
-    <whorl.phase.module-info>verify</whorl.phase.module-info>
+    <whorl.phase.module-info>package</whorl.phase.module-info>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
     <!-- The folder of src/ that has the tests to run. -->
     <console.tests>test</console.tests>
@@ -46,6 +46,11 @@
     <dependency>
       <groupId>io.whorl</groupId>
       <artifactId>whorl-testkit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.whorl</groupId>
+      <artifactId>whorl-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -18,7 +18,7 @@
 
   <properties>
     <whorl.module.name>io.whorl.json</whorl.module.name>
-    <whorl.phase.module-info>verify</whorl.phase.module-info>
+    <whorl.phase.module-info>package</whorl.phase.module-info>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
   </properties>
 

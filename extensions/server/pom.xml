@@ -22,6 +22,8 @@
     <whorl.lint>all,-processing,-classfile</whorl.lint>
     <!-- The runnable jar contains its SBOM, so .ci/run builds this one too. -->
     <whorl.phase.sbom>prepare-package</whorl.phase.sbom>
+    <!-- Servers with default options get several lanes and event loops, even on a small build machine. -->
+    <whorl.test.processors>12</whorl.test.processors>
   </properties>
 
   <dependencies>
@@ -48,6 +50,11 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-simple</artifactId>
       <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.whorl</groupId>
+      <artifactId>whorl-test-support</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -166,24 +173,15 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-test</id>
-            <configuration>
-              <excludedGroups>(${excludedGroups}) | packaged</excludedGroups>
-            </configuration>
-          </execution>
-          <execution>
-            <id>test-runnable-jar</id>
-            <phase>integration-test</phase>
-            <goals>
-              <goal>test</goal>
-            </goals>
-            <configuration>
-              <groups>packaged</groups>
-            </configuration>
-          </execution>
-        </executions>
+        <configuration>
+          <excludedGroups>(${excludedGroups}) | packaged</excludedGroups>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <groups>packaged</groups>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -18,7 +18,7 @@
 
   <properties>
     <whorl.module.name>io.whorl.spring</whorl.module.name>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- The oldest supported release line. Code that uses classes which have moved since then is compiled against it.
          Transitive dependencies have its versions, so that an application never gets a library that is newer than its
          Spring Boot. -->
@@ -218,6 +218,11 @@
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
       <version>3.52.1</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.whorl</groupId>
+      <artifactId>whorl-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -53,20 +53,6 @@
   <build>
     <plugins>
       <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- Without src/test/support, which needs AssertJ and so another version of Byte Buddy than Lincheck. -->
-            <id>default-testCompile</id>
-            <configuration>
-              <compileSourceRoots combine.self="override">
-                <root>${project.build.testSourceDirectory}</root>
-              </compileSourceRoots>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <skipIfEmpty>true</skipIfEmpty>

@@ -21,7 +21,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.source.skip>true</maven.source.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
-    <whorl.test.jit>${whorl.test.jit.background}</whorl.test.jit>
+    <whorl.test.jit>${whorl.test.jit.suites}</whorl.test.jit>
     <whorl.test.forks>${whorl.test.forks.suites}</whorl.test.forks>
 
     <!-- The options of -Psimulate, which SimulationMain describes. An empty value selects the default. -->
@@ -91,6 +91,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.whorl</groupId>
+      <artifactId>whorl-test-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -130,7 +135,6 @@
               <!-- The transport's TLS fixtures are compiled from source, without that package's tests. -->
               <compileSourceRoots>
                 <root>${project.basedir}/java</root>
-                <root>${project.basedir}/support</root>
                 <root>${maven.multiModuleProjectDirectory}/transport/src/test/java/io/whorl/transport/tls</root>
               </compileSourceRoots>
               <testExcludes>
@@ -166,13 +170,13 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- After packaging, because some tests start nodes in separate processes from the jars. -->
-            <id>default-test</id>
-            <phase>integration-test</phase>
-          </execution>
-        </executions>
+        <configuration>
+          <!-- Failsafe runs all tests of this module, because many of them need the other modules' jars. -->
+          <skip>true</skip>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
       </plugin>
       <plugin>
         <!-- Generates the Protobuf messages of the released versions. The tests compile their other classes. -->
@@ -263,7 +267,6 @@
           <java>
             <includes>
               <include>java/**/*.java</include>
-              <include>support/**/*.java</include>
             </includes>
           </java>
         </configuration>

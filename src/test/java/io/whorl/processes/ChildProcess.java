@@ -48,7 +48,6 @@ final class ChildProcess {
     static ChildProcess start(List<String> options, String classPath, String main, String... arguments)
             throws IOException {
         List<String> command = JavaCommand.of("-Xmx128m");
-        command.addAll(JavaCommand.UNVERIFIED);
         command.addAll(options);
         Collections.addAll(command, "-Dorg.slf4j.simpleLogger.defaultLogLevel=error", "-cp");
         Collections.addAll(command, classPath, main);

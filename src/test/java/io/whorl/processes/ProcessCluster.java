@@ -166,9 +166,6 @@ final class ProcessCluster implements RequestTargets, AutoCloseable {
         List<String> jvmOptions = new ArrayList<>(options.get(node));
         if (classPaths[node].equals(ClassDataArchive.INSTANCE.classPath())) {
             jvmOptions.addAll(ClassDataArchive.INSTANCE.options());
-        } else {
-            // A released version has no archive. Its bytecode is not under test, and it starts faster unverified.
-            Collections.addAll(jvmOptions, "-XX:+UnlockDiagnosticVMOptions", "-XX:-BytecodeVerificationRemote");
         }
         if (keepsLogs) {
             Path log = directory.resolve("log-" + logs.size());

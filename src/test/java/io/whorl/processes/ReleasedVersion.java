@@ -173,7 +173,7 @@ enum ReleasedVersion {
         }
     }
 
-    /** Returns the current class path without Whorl's own classes. */
+    /** Returns the current class path without Whorl's own classes. The jar of the test support counts as a library. */
     private static String libraries() {
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !containsWhorl(Path.of(entry)))
@@ -185,7 +185,7 @@ enum ReleasedVersion {
             return Files.isDirectory(entry.resolve("io/whorl"));
         }
         try (FileSystem jar = FileSystems.newFileSystem(entry)) {
-            return Files.isDirectory(jar.getPath("io/whorl"));
+            return Files.isDirectory(jar.getPath("io/whorl")) && !Files.isDirectory(jar.getPath("io/whorl/support"));
         } catch (IOException e) {
             throw new AssertionError("cannot read " + entry + " of the class path", e);
         }

@@ -18,15 +18,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** One {@code whorl} command in a process of its own. Closing it kills the process if it still runs. */
 final class WhorlProcess implements AutoCloseable {
-    /** Starts faster without bytecode verification, which the tests in this JVM and {@link ServerJarTest} have. */
-    static final List<String> FROM_CLASS_PATH = Stream.concat(
-                    JavaCommand.UNVERIFIED.stream(),
-                    Stream.of("-cp", System.getProperty("java.class.path"), ServerMain.class.getName()))
-            .toList();
+    static final List<String> FROM_CLASS_PATH =
+            List.of("-cp", System.getProperty("java.class.path"), ServerMain.class.getName());
 
     private final Process process;
     private final Path errors;

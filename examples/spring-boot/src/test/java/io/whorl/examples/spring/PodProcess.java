@@ -24,9 +24,7 @@ final class PodProcess {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "-XX:+UseTransparentHugePages",
-                // Shortens the start. ShopTest runs the same classes with verification.
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
+                "-XX:ActiveProcessorCount=" + Runtime.getRuntime().availableProcessors(),
                 "--enable-native-access=ALL-UNNAMED",
                 "-classpath",
                 System.getProperty("java.class.path"),
