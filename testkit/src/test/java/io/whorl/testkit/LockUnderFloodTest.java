@@ -2,8 +2,10 @@ package io.whorl.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.BucketOperations;
 import io.whorl.api.Lock;
 import io.whorl.api.OverloadedException;
+import io.whorl.internal.request.DispatcherOwner;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +35,20 @@ class LockUnderFloodTest {
 
             assertThat(other.handle((value, failure) -> failure).getNow(null)).isInstanceOf(OverloadedException.class);
             assertThat(locks).allMatch(Lock::isHeld);
+        });
+    }
+
+    @Test
+    void a_client_releases_its_lock_while_its_own_requests_fill_their_share() {
+        LockCluster.run(jobs -> {
+            BucketOperations client = jobs.newClient();
+            Lock lock =
+                    client.locks("jobs").tryAcquire("a", Duration.ofMinutes(10)).orElseThrow();
+            ((DispatcherOwner) client).requests().memory().requests.charge(1L << 30);
+
+            lock.close();
+
+            assertThat(jobs.locks(0).tryAcquire("a", LEASE)).isPresent();
         });
     }
 }

@@ -135,9 +135,11 @@ final class RemoteGateway implements Gateway {
                 .preferred(ring.primaries(partition, bucket.options().replicas()), options.isLocal());
         // The controller does not change with the members' health, or it would not notice a lasting overload.
         AdmissionController admission = connections.admissionOf(replicaNodes);
-        Callback<R> caller = callback.isAwaited() || LockRenewals.includes(request)
-                ? callback
-                : heapLimit.tryReserve(request.bytes(), callback);
+        // Locks and groups must keep working during a flood. The share of the calls bounds the application's own small
+        // requests.
+        boolean isSmallRegister = bucket.options().linearizable() && request.bytes() <= MemoryAccount.SMALL_BYTES;
+        Callback<R> caller =
+                callback.isAwaited() || isSmallRegister ? callback : heapLimit.tryReserve(request.bytes(), callback);
         if (caller == null) {
             if (admission != null) {
                 admission.queue().recordRejection();
