@@ -63,6 +63,11 @@ public final class NodeMonitor {
         return context.id();
     }
 
+    /** Returns true if the node's data survives a restart. */
+    public boolean isPersistent() {
+        return context.options().get(NodeOptions.PERSISTENT);
+    }
+
     /** Returns the newest cluster state that the node knows; empty until it belongs to a cluster. */
     public Optional<ClusterState> state() {
         return context.state();

@@ -44,7 +44,7 @@ public final class RebuildSpaceCheck {
 
     private void poll() {
         ClusterState state = node.state().orElseThrow();
-        if (RebalanceProgress.slotsToRebuild(state, node.id()) == 0) {
+        if (RebalanceProgress.slotsToRebuild(state, node.id()::equals) == 0) {
             onDecided.accept(false);
         } else if (!node.isStorageFull() || !haveOthersAllWrites(state)) {
             hasReadReplicas = false;

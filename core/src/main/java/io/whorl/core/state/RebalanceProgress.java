@@ -5,6 +5,7 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
 import java.util.List;
+import java.util.function.Predicate;
 
 /** Computes how much rebalancing remains until a cluster is stable. */
 public final class RebalanceProgress {
@@ -28,17 +29,17 @@ public final class RebalanceProgress {
     }
 
     /**
-     * Returns the number of slots that a node still has to rebuild because their previous owner is lost. Until it has
+     * Returns the number of slots that some nodes still have to rebuild because their previous owner is lost. Until they have
      * rebuilt them, these partitions have one copy fewer.
      */
-    public static int slotsToRebuild(ClusterState state, NodeId node) {
+    public static int slotsToRebuild(ClusterState state, Predicate<NodeId> nodes) {
         boolean hasLostSlots = state.layout().moves().stream().anyMatch(move -> move.phase() == MovePhase.EXCLUDED)
                 || state.members().stream().anyMatch(member -> member.status() == Member.MembershipStatus.REMOVED);
         return !hasLostSlots
                 ? 0
                 : (int) ChangePlan.remainingMoves(new ClusterStateDraft(state)).stream()
                         .filter(move -> move.phase() == MovePhase.EXCLUDED
-                                && move.incoming().filter(node::equals).isPresent()
+                                && move.incoming().filter(nodes).isPresent()
                                 && !move.buckets().isEmpty())
                         .count();
     }

@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delays the readiness of a node that replaces a lost member until it has rebuilt its replicas from the other members.
- * Otherwise a rolling restart that waits only for readiness would lose in-memory data.
+ * Otherwise a rolling restart that waits only for readiness would lose in-memory data. A node without a data directory waits
+ * for the rebuilds of the other members too, because those may have taken over the slots of its predecessor.
  *
  * <p>Every node also waits here until its replicas are open. The node serves requests in the meantime. If the start
  * timeout expires, or the rebuild stalls while a member is down, the node logs a warning and becomes ready anyway.
@@ -30,6 +31,7 @@ final class RebuildMonitor {
     private final NodeMonitor node;
     private final Lane lane;
     private final long deadline;
+
     private final Runnable done;
     private long checkedEpoch = -1;
     private int slotsLeft = Integer.MAX_VALUE;
@@ -76,7 +78,8 @@ final class RebuildMonitor {
         if (state.epoch() != checkedEpoch) {
             checkedEpoch = state.epoch();
             int before = slotsLeft;
-            slotsLeft = RebalanceProgress.slotsToRebuild(state, node.id());
+            slotsLeft =
+                    RebalanceProgress.slotsToRebuild(state, target -> !node.isPersistent() || target.equals(node.id()));
             progressAt = slotsLeft < before ? now : progressAt;
         }
         if (slotsLeft == 0) {
