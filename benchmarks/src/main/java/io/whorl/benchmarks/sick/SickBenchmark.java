@@ -82,7 +82,7 @@ public final class SickBenchmark {
         for (int turn = 0; turn < runs * faults.size(); turn++) {
             ProcessFault fault = faults.get(turn % faults.size());
             System.out.println("run " + (turn / faults.size() + 1) + ": " + fault);
-            // The nodes take turns, because a node that relapses is passed over sooner.
+            // The nodes take turns, because a node that relapses is avoided for longer.
             FaultRun run = measure(fault, turn % (SickCluster.NODES - 1));
             run.slowCalls().forEach(line -> System.out.println("  " + line));
             report.add(run);
