@@ -19,6 +19,7 @@ import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -94,8 +95,32 @@ class LastCopyTest {
         }
     }
 
+    @Test
+    void accepting_the_loss_of_an_index_keeps_the_file_and_the_newer_values() throws Exception {
+        try (Whorl node = single()) {
+            IntStream.range(0, KEYS).forEach(key -> bucket(node).put(key, value(key)));
+        }
+        Path table = largestTable(root);
+        try (Whorl node = single()) {
+            IntStream.range(KEYS, 2 * KEYS).forEach(key -> bucket(node).put(key, value(key)));
+        }
+        damage(table, TablePart.INDEX);
+
+        try (Whorl node = single()) {
+            assertThat(served(node)).isLessThan(KEYS);
+            await("the quarantine").until(() -> node.status().inDoubt().size() == 16);
+            node.acceptLoss("values", OptionalInt.empty());
+            await("the end of the quarantine")
+                    .until(() -> node.status().inDoubt().isEmpty());
+            assertThat(IntStream.range(KEYS, 2 * KEYS).filter(key -> !isServed(node, key)))
+                    .isEmpty();
+            assertThat(root.resolve("damaged-1/repaired-tables").resolve(table.getFileName()))
+                    .hasSameBinaryContentAs(table);
+        }
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"VALUES", "FILTER"})
+    @EnumSource
     void two_damaged_nodes_of_three_recover(TablePart part) throws Exception {
         try (DiskCluster cluster = new DiskCluster(root)) {
             cluster.bootstrap();

@@ -20,6 +20,9 @@ final class DamageLedger implements LossConsent {
 
     final Set<String> beyondRepair = ConcurrentHashMap.newKeySet();
 
+    /** The damaged files of the dot logs. Scans of such a file may fail even after a salvage, which would stop the node. */
+    final Set<String> dotLogs = ConcurrentHashMap.newKeySet();
+
     private final Set<ReplicaId> accepted = ConcurrentHashMap.newKeySet();
     private final Runnable onConsent;
     private volatile Predicate<ReplicaId> restorable = replica -> false;
@@ -30,7 +33,7 @@ final class DamageLedger implements LossConsent {
 
     @Override
     public boolean isWanted() {
-        return !pending.isEmpty() || !postponed.isEmpty();
+        return !pending.isEmpty() || !postponed.isEmpty() || !beyondRepair.isEmpty();
     }
 
     @Override
@@ -64,7 +67,8 @@ final class DamageLedger implements LossConsent {
 
     @Override
     public boolean coversRange(ReplicaId replica) {
-        return accepted.contains(replica);
+        return accepted.contains(replica)
+                || (restorable.test(replica) && beyondRepair.stream().noneMatch(dotLogs::contains));
     }
 
     boolean coversBlocks(List<ReplicaId> replicas) {

@@ -1,6 +1,7 @@
 package io.whorl.storage;
 
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.storage.directory.BackgroundCheck;
@@ -84,7 +85,7 @@ final class DamagedTables {
     void start(BooleanSupplier isReadOnly) {
         this.isReadOnly = isReadOnly;
         boolean isScrubOverdue = scrubber.isOverdue(Instant.now());
-        new DamageMarker(rocks.database()).table().ifPresent(ledger.beyondRepair::add);
+        new DamageMarker(rocks.database()).table().ifPresent(this::addBeyondRepair);
         postponedMarker.table().ifPresent(ledger.pending::add);
         thread.start();
         if (new RepairedTables(rocks.database()).exist() || isScrubOverdue || isRepairPending()) {
@@ -146,6 +147,8 @@ final class DamagedTables {
 
     /** Repairs the reported files, or else verifies those that are due. */
     void check() {
+        // A compaction can replace a file whose damage comes and goes.
+        ledger.beyondRepair.removeIf(name -> Files.notExists(rocks.database().resolve(name)));
         ledger.postponed.forEach((name, replicas) -> {
             if (ledger.coversBlocks(replicas)) {
                 ledger.pending.add(name);
@@ -194,7 +197,7 @@ final class DamagedTables {
             if ((isOlderTable && report(e)) || (isIoError && mayRetry(name, e))) {
                 return false;
             }
-            if (isIoError) {
+            if (isIoError && !TableFile.isCorruption(e)) {
                 giveUp(name, e.getMessage());
             } else {
                 condemn(name, e.getMessage());
@@ -263,7 +266,7 @@ final class DamagedTables {
 
     private boolean reopenForIntactFile(String name) throws IOException, RocksDBException {
         if (falseAlarms.getOrDefault(name, 0) == MAX_FAILED_ATTEMPTS) {
-            giveUp(name, "its damage keeps returning, so the disk or the memory is unreliable");
+            condemn(name, "its damage keeps returning, so the disk or the memory is unreliable");
             return true;
         }
         boolean reopened = install(name, Optional.empty());
@@ -279,8 +282,15 @@ final class DamagedTables {
 
     private void condemn(String name, String reason) {
         new DamageMarker(rocks.database()).write(name, reason);
-        ledger.beyondRepair.add(name);
+        addBeyondRepair(name);
         ledger.postponed.remove(name);
+    }
+
+    private void addBeyondRepair(String name) {
+        if (rocks.isOpen() && rocks.table(name).flatMap(RocksHandles::spaceOf).equals(Optional.of(Space.DOTS))) {
+            ledger.dotLogs.add(name);
+        }
+        ledger.beyondRepair.add(name);
     }
 
     /** Ends the attempts until the next start. */
@@ -289,7 +299,7 @@ final class DamagedTables {
         if (Files.notExists(rocks.database().resolve(name))) {
             return; // A compaction has replaced the file.
         }
-        ledger.beyondRepair.add(name);
+        addBeyondRepair(name);
         LOG.error(
                 "{} cannot be repaired: {}. {}", rocks.database().resolve(name), reason, StorageException.REPLACE_NODE);
     }

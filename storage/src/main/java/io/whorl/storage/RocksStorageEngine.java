@@ -74,6 +74,7 @@ public final class RocksStorageEngine implements StorageEngine {
     private final DroppedRanges dropped;
     private final DatabaseUpkeep upkeep;
     private final DamagedTables damaged;
+    private final UnscannableRecords unscannable;
     private final LossFence fence = new LossFence();
 
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -88,6 +89,7 @@ public final class RocksStorageEngine implements StorageEngine {
         this.loss = database.loss();
         this.admission = new BatchAdmission(rocks, freeSpace);
         this.damaged = new DamagedTables(directory, rocks, freeSpace, loss, this, this::install);
+        this.unscannable = new UnscannableRecords(rocks);
         this.errors = new StorageErrorTranslator(directory, damaged::report);
         this.writer = new StallAwareWriter(rocks, freeSpace, errors);
         this.journal = openJournal();
@@ -201,6 +203,19 @@ public final class RocksStorageEngine implements StorageEngine {
     }
 
     @Override
+    public List<byte[]> prepareSalvage(byte[] from, byte[] to, int maxKeys) {
+        int stripe = guard.enter();
+        try {
+            return unscannable.prepareSalvage(from, to, maxKeys);
+        } catch (IOException | RocksDBException e) {
+            LOG.warn("A salvage in {} has to wait: {}", directory, e.toString());
+            throw StorageException.repairable("the damaged files could not be examined and set aside", e);
+        } finally {
+            guard.exit(stripe);
+        }
+    }
+
+    @Override
     public LossConsent lossConsent() {
         return damaged.ledger();
     }
@@ -279,9 +294,23 @@ public final class RocksStorageEngine implements StorageEngine {
         int stripe = guard.enter();
         try {
             fence.check(space, from);
+            if (mode != ScanMode.DESCENDING && unscannable.isSalvaged(space, from, to)) {
+                return new LookupCursor(from, next -> salvagedKeys(next, to), key -> get(space, key));
+            }
             Supplier<RocksCursor> family =
                     () -> new RocksCursor(rocks.db(), rocks.family(space), from, to, mode, guard, errors, cursors);
             return space == Space.DOTS ? journal.scan(from, to, family) : family.get();
+        } finally {
+            guard.exit(stripe);
+        }
+    }
+
+    private List<byte[]> salvagedKeys(byte[] from, byte[] to) {
+        int stripe = guard.enter();
+        try {
+            return unscannable.salvagedKeys(from, to, LookupCursor.PAGE_KEYS);
+        } catch (RocksDBException e) {
+            throw errors.translate("scanning", e);
         } finally {
             guard.exit(stripe);
         }
@@ -353,6 +382,7 @@ public final class RocksStorageEngine implements StorageEngine {
                 journal.apply(fence.keepingMarks(batch.changes()));
                 fence.onApplied(batch.changes());
             }
+            unscannable.onApplied(batch.changes());
             dropped.onApplied(batch.changes());
             if (freeSpace.isRejecting()) {
                 dropped.places().onAppliedWhileFull(batch.changes());

@@ -298,6 +298,46 @@ class TableRepairTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"RECORDS, false", "DOTS, true"})
+    void intact_peers_allow_a_salvage_unless_a_dot_log_is_beyond_repair(Space damagedSpace, boolean waits)
+            throws Exception {
+        space = damagedSpace;
+        writeFiles();
+        Path file = flip(150, NEW);
+        new DamageMarker(file.getParent()).write(file.getFileName().toString());
+        try (StorageEngine engine = open()) {
+            assertThat(engine.lossConsent().delaysSalvage(replica(150))).isEqualTo(waits);
+        }
+    }
+
+    @Test
+    void marks_a_file_whose_damage_keeps_returning_and_forgets_it_once_it_is_compacted() throws Exception {
+        writeFiles();
+        Path file = flip(150, NEW);
+        Files.write(file, beforeFlip);
+        try (RocksHandles rocks = openHandles()) {
+            DamagedTables damaged = new DamagedTables(
+                    directory,
+                    rocks,
+                    new FreeSpaceGuard(directory, 0),
+                    new DirectoryLossSignal(),
+                    new HeapStorageEngine(),
+                    repair -> true);
+            while (damaged.report(TableFile.corruption("checksum mismatch in " + file))) {
+                damaged.check();
+            }
+            assertThat(new DamageMarker(file.getParent()).table())
+                    .contains(file.getFileName().toString());
+
+            rocks.db().compactRange(rocks.family(space));
+            awaitGone(file);
+            damaged.check();
+            assertThat(damaged.obstacle()).isEmpty();
+            assertThat(damaged.ledger().delaysSalvage(replica(150))).isFalse();
+        }
+    }
+
     @Test
     void reopens_a_database_after_a_failed_attempt() throws Exception {
         writeFiles();

@@ -18,7 +18,7 @@ public interface LossConsent {
         return false;
     }
 
-    /** Sets which replicas the peers can restore at the moment. These may lose their damaged blocks. */
+    /** Sets which replicas the peers can restore at the moment. These may lose their unreadable entries. */
     default void setRestorable(Predicate<ReplicaId> replicas) {}
 
     /** Sets whether an operator has accepted the loss of a replica's unreadable entries. */
@@ -29,7 +29,7 @@ public interface LossConsent {
         return false;
     }
 
-    /** Returns true if a salvage may delete a range that it cannot scan, with its intact entries. Only an operator allows that. */
+    /** Returns true if a salvage may delete the unreadable entries of a range that it cannot scan. */
     default boolean coversRange(ReplicaId replica) {
         return true;
     }

@@ -61,7 +61,7 @@ public final class SetAsideDatabases {
         }
     }
 
-    /** Keeps a table file that a repair is about to replace. */
+    /** Keeps a table file that is about to lose entries. */
     public void keepTable(Path table) throws IOException {
         Path tables = Files.createDirectory(createDirectory().path().resolve(TABLES));
         try {

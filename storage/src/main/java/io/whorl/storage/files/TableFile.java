@@ -203,11 +203,16 @@ public final class TableFile implements AutoCloseable {
 
     /** Visits the keys of a span for which this file has a value. */
     public void visitKeys(KeySpan span, TableKeyVisitor visitor) throws RocksDBException {
+        visitKeys(span.first(), Arrays.copyOf(span.last(), span.last().length + 1), Long.MAX_VALUE, visitor);
+    }
+
+    /** Visits the first keys from {@code from} to {@code to}, exclusive, for which this file has a value. */
+    public void visitKeys(byte[] from, byte[] to, long maxKeys, TableKeyVisitor visitor) throws RocksDBException {
         try (SstFileReaderIterator keys = reader.newIterator(readOptions)) {
-            for (keys.seek(span.first());
-                    keys.isValid() && Arrays.compareUnsigned(keys.key(), span.last()) <= 0;
-                    keys.next()) {
+            keys.seek(from);
+            for (long i = 0; i < maxKeys && keys.isValid() && Arrays.compareUnsigned(keys.key(), to) < 0; i++) {
                 visitor.visit(keys.key());
+                keys.next();
             }
             keys.status();
         }
