@@ -10,6 +10,7 @@ import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.runtime.Outbox;
 import io.whorl.core.state.ClusterState;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +55,7 @@ public final class ReplicaSurvey {
 
     /** Returns a test for the replicas that enough responding peers can refill, one of which is intact. The test is thread-safe. */
     public Predicate<ReplicaId> restorableReplicas() {
-        Map<NodeId, DataReport> responses = poll().orElse(Map.of());
+        Map<NodeId, DataReport> responses = poll().orElse(Collections.emptyMap());
         return replica -> isRestorable(replica, context.newestState(), responses);
     }
 
