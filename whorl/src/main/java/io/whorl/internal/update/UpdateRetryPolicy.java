@@ -31,6 +31,9 @@ final class UpdateRetryPolicy {
      */
     private static final int SAFETY_FACTOR = 3;
 
+    /** A write that takes this long has probably waited for a paused node or a handover, unless an earlier one was as slow. */
+    private static final long STALLED_WRITE_NANOS = 1_000_000_000L;
+
     /** Losing for a shorter time costs less than making the other callers wait. */
     private static final long MIN_CONTENTION_NANOS = 100_000_000L;
 
@@ -97,8 +100,10 @@ final class UpdateRetryPolicy {
 
     /** Records that the write was not applied because the key had changed. */
     void onConflict() {
-        lastWriteNanos = platform.nanoTime() - sentAt;
-        slowestWriteNanos = Math.max(slowestWriteNanos, lastWriteNanos);
+        long writeNanos = platform.nanoTime() - sentAt;
+        boolean isFirstStall = writeNanos >= STALLED_WRITE_NANOS && slowestWriteNanos < STALLED_WRITE_NANOS;
+        lastWriteNanos = isFirstStall ? lastWriteNanos : writeNanos;
+        slowestWriteNanos = Math.max(slowestWriteNanos, writeNanos);
         long attemptNanos = platform.nanoTime() - attemptStartedAt;
         lostNanos += attemptNanos;
         fastestAttemptNanos = Math.min(fastestAttemptNanos, attemptNanos);

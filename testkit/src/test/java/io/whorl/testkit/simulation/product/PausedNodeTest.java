@@ -53,7 +53,7 @@ class PausedNodeTest {
         stock = cluster.hosts().stream()
                 .map(host -> cluster.node(host.index())
                         .bucket("stock", Codec.int64(), Codec.int64())
-                        .timeout(Duration.ofSeconds(10)))
+                        .timeout(Duration.ofSeconds(5)))
                 .toList();
         key = LongStream.range(0, 1_000).filter(this::isCoordinated).findFirst().orElseThrow();
         stock.get(0).update(key, old -> 0L);
