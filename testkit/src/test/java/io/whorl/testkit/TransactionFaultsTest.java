@@ -202,7 +202,10 @@ class TransactionFaultsTest {
                 if (request.record() != null && stored.add(request.record().operation()) && stored.size() == changes) {
                     crashNow(senders.get(0));
                 }
-            } else if (message instanceof ClientMessage.CallResponse && !stored.isEmpty()) {
+            } else if (message instanceof ClientMessage.CallResponse response
+                    && response.body().length > 0
+                    && !stored.isEmpty()) {
+                // An empty response answers a probe, and not the commit.
                 cluster.network().halfOpen(sender, world.home().host(), world.now() + 1);
                 crashNow(sender);
             }
