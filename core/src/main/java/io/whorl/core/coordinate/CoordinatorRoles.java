@@ -47,10 +47,8 @@ public final class CoordinatorRoles {
     /** The epoch in which the cluster's level last changed the order of {@link KeySlots#updateCoordinators}. */
     private long reorderedEpoch;
 
-    /** When the lane was last seen running, and when its repair timer is due, by the {@link DeadlineClock}. */
+    /** When the lane was last seen running, by the {@link DeadlineClock}. */
     private long ranAt;
-
-    private long timerDueAt;
 
     private boolean isResigning;
 
@@ -92,28 +90,17 @@ public final class CoordinatorRoles {
         role.submit(new OrderedWrite(shard, role, params, caller, coordinate), params.bucket());
     }
 
-    /** Called whenever the lane sets its repair timer, which shows that it runs even while it has no updates. */
-    public void onTimerSet(long delayNanos) {
-        checkForPause();
-        timerDueAt = ranAt + delayNanos;
-    }
-
     /**
      * Renews the roles if the lane has stood still for so long that its peers may have passed over it. Their claims are then still in
-     * its queue, behind writes that it must not admit. An idle lane sets long timers, and cannot tell idleness from a pause. It
-     * keeps only the roles that are expensive to claim, and only if the timer is not late.
+     * its queue, behind writes that it must not admit. The lane's repair timer calls this method too, so that an idle
+     * lane keeps its roles.
      */
-    private void checkForPause() {
+    public void checkForPause() {
         long now = shard.deadlineClock().now();
         boolean mayHavePaused = now - ranAt >= PeerMonitor.MAX_PAUSE_NANOS;
         ranAt = now;
         if (mayHavePaused) {
-            boolean isTimerLate = now - timerDueAt >= PeerMonitor.SILENCE_NANOS;
-            roles.forEach((scope, role) -> {
-                if (isTimerLate || !scope.hasDistantPeer(shard)) {
-                    role.renew();
-                }
-            });
+            roles.values().forEach(CoordinatorRole::renew);
         }
     }
 
@@ -225,6 +212,11 @@ public final class CoordinatorRoles {
             vacanciesOf(delivery.incarnation()).onClaim(claim.replica().partition(), claim.request());
         }
         shard.respond(delivery, role.onClaim(delivery.from(), delivery.incarnation(), claim));
+    }
+
+    /** Returns true if some node has needed the role for a replica of this lane. */
+    public boolean isInUse() {
+        return !roles.isEmpty();
     }
 
     /** Returns true if some node has needed the role for the replica of the given write. */

@@ -4,7 +4,6 @@ import io.whorl.core.congestion.Backoff;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.RandomSource;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
 
 /**
  * Schedules the anti-entropy rounds of one lane. Rounds run once per interval, and back off exponentially while they
@@ -19,24 +18,36 @@ final class RepairScheduler {
 
     private static final int MAX_BACKOFF_FACTOR = 64;
 
+    /** A lane that has to tell idleness from a pause wakes up at least this often, but runs no further rounds. */
+    private static final long MAX_SLEEP_NANOS = 1_250_000_000L;
+
     private final Lane lane;
     private final RandomSource random;
     private final long interval;
     private final BooleanSupplier round;
-    private final LongConsumer onTimerSet;
+    private final BooleanSupplier watchesForPauses;
+    private final Runnable onAwake;
     private Lane.Timer timer;
     private int idleRounds;
 
     /**
      * @param round runs one round, and returns true if it found work or has work left
-     * @param onTimerSet receives the delay until each round, in nanoseconds
+     * @param watchesForPauses returns true while the lane has to notice its own pauses
+     * @param onAwake called whenever the timer has been set
      */
-    RepairScheduler(Lane lane, RandomSource random, long interval, BooleanSupplier round, LongConsumer onTimerSet) {
+    RepairScheduler(
+            Lane lane,
+            RandomSource random,
+            long interval,
+            BooleanSupplier round,
+            BooleanSupplier watchesForPauses,
+            Runnable onAwake) {
         this.lane = lane;
         this.random = random;
         this.interval = interval;
         this.round = round;
-        this.onTimerSet = onTimerSet;
+        this.watchesForPauses = watchesForPauses;
+        this.onAwake = onAwake;
     }
 
     /** Schedules the next round, which in turn schedules its successor. */
@@ -44,14 +55,21 @@ final class RepairScheduler {
         long delay =
                 Backoff.upToFactor(interval, MAX_BACKOFF_FACTOR).delayAfter(idleRounds - IDLE_ROUNDS_BEFORE_BACKOFF);
         long jitter = random.nextInt((int) Math.min(Integer.MAX_VALUE, 1 + interval / 4));
-        timer = lane.schedule(delay + jitter, () -> {
-            idleRounds++;
-            start();
-            if (round.getAsBoolean()) {
-                onActivity();
-            }
-        });
-        onTimerSet.accept(delay + jitter);
+        sleep(delay + jitter);
+    }
+
+    private void sleep(long nanos) {
+        long step = watchesForPauses.getAsBoolean() ? Math.min(nanos, MAX_SLEEP_NANOS) : nanos;
+        timer = lane.schedule(step, step < nanos ? () -> sleep(nanos - step) : this::runRound);
+        onAwake.run();
+    }
+
+    private void runRound() {
+        idleRounds++;
+        start();
+        if (round.getAsBoolean()) {
+            onActivity();
+        }
     }
 
     /** Resets the backoff after activity on the lane that may concern other replicas. */

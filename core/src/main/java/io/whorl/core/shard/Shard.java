@@ -11,6 +11,7 @@ import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.CoordinatorRoles;
 import io.whorl.core.coordinate.PeerHealth;
 import io.whorl.core.coordinate.RequestTable;
 import io.whorl.core.coordinate.ShardContext;
@@ -154,7 +155,12 @@ public final class Shard {
         parked = new ParkedMessages(options.get(NodeOptions.INBOX).bytes());
         epochExchange = new EpochExchange(nodeContext, cluster);
         repairScheduler = new RepairScheduler(
-                lane, random, options.nanos(NodeOptions.REPAIR_INTERVAL), this::runRepairRound, this::onRepairTimerSet);
+                lane,
+                random,
+                options.nanos(NodeOptions.REPAIR_INTERVAL),
+                this::runRepairRound,
+                () -> roles().isInUse(),
+                () -> roles().checkForPause());
 
         replicas = new ReplicaRegistry(this::wake);
         syncs = new SyncScheduler(
@@ -539,8 +545,8 @@ public final class Shard {
         antiEntropy.onDisturbance();
     }
 
-    private void onRepairTimerSet(long delayNanos) {
-        context.roles().onTimerSet(delayNanos);
+    private CoordinatorRoles roles() {
+        return context.roles();
     }
 
     private boolean runRepairRound() {

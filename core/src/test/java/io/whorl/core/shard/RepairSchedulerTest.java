@@ -23,7 +23,8 @@ class RepairSchedulerTest {
                 rounds.add(lane.now);
                 return busy;
             },
-            delay -> {});
+            () -> false,
+            () -> {});
 
     @Test
     void rounds_that_find_work_run_once_per_interval() {

@@ -41,6 +41,7 @@ class UpdateHandoverTest extends KeyRaceFixture {
     void a_stable_cluster_sends_no_further_claim() {
         start(BucketOptions.builder());
         long claims = world.count(Claim.class);
+        world.run(120_000);
 
         release(List.of(update(second, "book+pen", read(second, 2))));
 
