@@ -12,7 +12,7 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.coordinate.TimestampSource;
-import io.whorl.core.eviction.BucketUsages;
+import io.whorl.core.feature.eviction.BucketUsages;
 import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.membership.MembershipStore;
 import io.whorl.core.membership.NodeIdentity;

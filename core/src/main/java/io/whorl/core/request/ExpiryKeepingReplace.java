@@ -1,11 +1,11 @@
 package io.whorl.core.request;
 
+import io.whorl.core.feature.register.RegisterCommand;
+import io.whorl.core.feature.register.RegisterOperation;
+import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
-import io.whorl.core.register.RegisterCommand;
-import io.whorl.core.register.RegisterOperation;
-import io.whorl.core.register.RegisterResult;
 import io.whorl.core.ring.ReplicaId;
 
 /**

@@ -1,8 +1,8 @@
 package io.whorl.core.request;
 
+import io.whorl.core.feature.register.LockMarker;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.meter.MemoryAccount;
-import io.whorl.core.register.LockMarker;
 
 /** Recognizes the requests that renew the lease of a lock. A lock would be lost if they waited behind a flood of others. */
 public final class LockRenewals {

@@ -1,6 +1,6 @@
 package io.whorl.core.shard;
 
-import io.whorl.core.changes.FollowedBuckets;
+import io.whorl.core.feature.changes.FollowedBuckets;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.spi.Lane;

@@ -1,7 +1,7 @@
 package io.whorl.core.shard;
 
 import io.whorl.core.coordinate.TimestampSource;
-import io.whorl.core.eviction.BucketUsages;
+import io.whorl.core.feature.eviction.BucketUsages;
 import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.runtime.LivenessTable;
 import io.whorl.core.runtime.Outbox;

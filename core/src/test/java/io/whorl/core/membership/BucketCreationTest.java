@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
+import io.whorl.core.feature.register.RegisterHealth;
 import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.MoveMessage;
-import io.whorl.core.register.RegisterHealth;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.shard.LaneStatus;
 import io.whorl.core.state.ClusterChange;

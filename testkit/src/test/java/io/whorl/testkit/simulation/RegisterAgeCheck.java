@@ -1,6 +1,6 @@
 package io.whorl.testkit.simulation;
 
-import io.whorl.core.register.RegisterResult;
+import io.whorl.core.feature.register.RegisterResult;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

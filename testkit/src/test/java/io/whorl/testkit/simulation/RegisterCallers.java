@@ -1,14 +1,14 @@
 package io.whorl.testkit.simulation;
 
 import io.whorl.api.Outcome;
+import io.whorl.core.feature.register.RegisterCommand;
+import io.whorl.core.feature.register.RegisterPage;
+import io.whorl.core.feature.register.RegisterRange;
+import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
-import io.whorl.core.register.RegisterCommand;
-import io.whorl.core.register.RegisterPage;
-import io.whorl.core.register.RegisterRange;
-import io.whorl.core.register.RegisterResult;
 import io.whorl.testkit.simulation.checks.RegisterHistory;
 import io.whorl.testkit.simulation.checks.RegisterHistory.RecordedRegisterCall;
 import io.whorl.testkit.simulation.checks.RegisterHistory.RegisterCallType;

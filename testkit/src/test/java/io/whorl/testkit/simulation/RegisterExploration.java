@@ -4,14 +4,14 @@ import static io.whorl.testkit.simulation.RegisterCallers.OLD_KEY;
 import static io.whorl.testkit.simulation.RegisterCallers.bytes;
 
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.feature.register.RegisterResult;
+import io.whorl.core.feature.register.RegisterSlots;
+import io.whorl.core.feature.register.RegisterSlots.RegisterSlot;
+import io.whorl.core.feature.register.RegisterSlots.SlotStatus;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
-import io.whorl.core.register.RegisterResult;
-import io.whorl.core.register.RegisterSlots;
-import io.whorl.core.register.RegisterSlots.RegisterSlot;
-import io.whorl.core.register.RegisterSlots.SlotStatus;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.store.StoredRegisters.StoredPromise;

@@ -1,16 +1,16 @@
 package io.whorl.testkit.simulation;
 
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.feature.register.RegisterCaches;
+import io.whorl.core.feature.register.RegisterCommand;
+import io.whorl.core.feature.register.RegisterContext;
+import io.whorl.core.feature.register.RegisterRequestTable;
+import io.whorl.core.feature.register.RegisterResult;
+import io.whorl.core.feature.register.RegisterService;
+import io.whorl.core.feature.register.RegisterSlots;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.consensus.RegisterRecord;
-import io.whorl.core.register.RegisterCaches;
-import io.whorl.core.register.RegisterCommand;
-import io.whorl.core.register.RegisterContext;
-import io.whorl.core.register.RegisterRequestTable;
-import io.whorl.core.register.RegisterResult;
-import io.whorl.core.register.RegisterService;
-import io.whorl.core.register.RegisterSlots;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Lane;

@@ -5,7 +5,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Outcome;
 import io.whorl.api.Registers;
 import io.whorl.api.ReplicasFailedException;
-import io.whorl.core.changes.ChangeToken;
+import io.whorl.core.feature.changes.ChangeToken;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.changes.GroupRegister;

@@ -1,6 +1,6 @@
 package io.whorl.internal.changes;
 
-import io.whorl.core.changes.ChangeToken;
+import io.whorl.core.feature.changes.ChangeToken;
 import io.whorl.internal.feed.FollowedBucket;
 import java.util.Base64;
 import java.util.Objects;

@@ -1,8 +1,8 @@
 package io.whorl.internal.changes;
 
-import io.whorl.core.changes.FollowScope;
-import io.whorl.core.changes.KeyChange;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.feature.changes.FollowScope;
+import io.whorl.core.feature.changes.KeyChange;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Sibling;
 import io.whorl.internal.feed.FeedCharge;

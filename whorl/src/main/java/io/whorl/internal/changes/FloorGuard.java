@@ -2,10 +2,10 @@ package io.whorl.internal.changes;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.changes.ChangeListener;
-import io.whorl.core.changes.FollowPosition;
-import io.whorl.core.changes.KeyChange;
-import io.whorl.core.changes.ListingCause;
+import io.whorl.core.feature.changes.ChangeListener;
+import io.whorl.core.feature.changes.FollowPosition;
+import io.whorl.core.feature.changes.KeyChange;
+import io.whorl.core.feature.changes.ListingCause;
 import io.whorl.core.message.Failure;
 import io.whorl.core.version.DotSet;
 import io.whorl.internal.feed.FollowedBucket;

@@ -8,7 +8,7 @@ import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Subscription;
 import io.whorl.api.ValueTooLargeException;
 import io.whorl.api.WhorlException;
-import io.whorl.core.register.LockLease;
+import io.whorl.core.feature.register.LockLease;
 import io.whorl.internal.changes.GroupProtocol.Intent;
 import io.whorl.internal.feed.ChangeFeed;
 import io.whorl.internal.feed.FollowedBucket;

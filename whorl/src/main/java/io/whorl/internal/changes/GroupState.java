@@ -1,7 +1,7 @@
 package io.whorl.internal.changes;
 
-import io.whorl.core.changes.ChangeToken;
-import io.whorl.core.changes.FollowPosition;
+import io.whorl.core.feature.changes.ChangeToken;
+import io.whorl.core.feature.changes.FollowPosition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.whorl.internal.changes;
 
-import io.whorl.core.changes.ChangeToken;
+import io.whorl.core.feature.changes.ChangeToken;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.ChecksumEnvelope;

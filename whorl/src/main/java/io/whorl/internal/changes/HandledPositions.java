@@ -1,8 +1,8 @@
 package io.whorl.internal.changes;
 
-import io.whorl.core.changes.ChangeToken;
-import io.whorl.core.changes.FollowPosition;
-import io.whorl.core.changes.FollowScope;
+import io.whorl.core.feature.changes.ChangeToken;
+import io.whorl.core.feature.changes.FollowPosition;
+import io.whorl.core.feature.changes.FollowScope;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.whorl.internal.changes;
 
-import io.whorl.core.register.LockLease;
+import io.whorl.core.feature.register.LockLease;
 import io.whorl.core.version.ByteKey;
 import io.whorl.internal.QuotedKey;
 import io.whorl.internal.platform.Platform;

@@ -1,6 +1,6 @@
 package io.whorl.internal.changes;
 
-import io.whorl.core.register.LeaseObserver;
+import io.whorl.core.feature.register.LeaseObserver;
 import io.whorl.internal.changes.GroupState.GroupSeat;
 import java.util.HashMap;
 import java.util.HashSet;

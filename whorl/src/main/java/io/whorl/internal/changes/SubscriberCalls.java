@@ -2,8 +2,8 @@ package io.whorl.internal.changes;
 
 import io.whorl.api.CodecException;
 import io.whorl.api.KeyEvent;
-import io.whorl.core.changes.KeyChange;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.feature.changes.KeyChange;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.version.Sibling;

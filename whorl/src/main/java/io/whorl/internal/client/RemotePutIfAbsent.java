@@ -1,11 +1,11 @@
 package io.whorl.internal.client;
 
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.feature.register.RegisterOperation;
+import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
-import io.whorl.core.register.RegisterOperation;
-import io.whorl.core.register.RegisterResult;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;

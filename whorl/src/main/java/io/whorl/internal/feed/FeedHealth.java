@@ -2,7 +2,7 @@ package io.whorl.internal.feed;
 
 import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.WhorlException;
-import io.whorl.core.changes.FollowPosition;
+import io.whorl.core.feature.changes.FollowPosition;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.internal.request.FailureTranslator;

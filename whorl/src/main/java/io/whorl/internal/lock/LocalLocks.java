@@ -1,9 +1,9 @@
 package io.whorl.internal.lock;
 
-import static io.whorl.core.register.LockLease.RELEASE_TIMEOUT_NANOS;
+import static io.whorl.core.feature.register.LockLease.RELEASE_TIMEOUT_NANOS;
 
 import io.whorl.api.Held;
-import io.whorl.core.register.LeaseObserver;
+import io.whorl.core.feature.register.LeaseObserver;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.whorl.internal.lock;
 
 import io.whorl.api.Codec;
+import io.whorl.core.feature.register.LockMarker;
 import io.whorl.core.message.consensus.RegisterAge;
-import io.whorl.core.register.LockMarker;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.register.LeaseOwner;
 import java.nio.ByteBuffer;

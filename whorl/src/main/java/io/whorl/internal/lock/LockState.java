@@ -2,8 +2,8 @@ package io.whorl.internal.lock;
 
 import io.whorl.api.Held;
 import io.whorl.api.RequestKind;
-import io.whorl.core.register.RegisterOperation;
-import io.whorl.core.register.RegisterResult;
+import io.whorl.core.feature.register.RegisterOperation;
+import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.request.Op;
 import java.util.Optional;

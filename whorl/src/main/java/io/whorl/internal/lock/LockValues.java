@@ -1,6 +1,6 @@
 package io.whorl.internal.lock;
 
-import io.whorl.core.register.LockMarker;
+import io.whorl.core.feature.register.LockMarker;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 

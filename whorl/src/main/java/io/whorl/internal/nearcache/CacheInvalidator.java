@@ -2,12 +2,12 @@ package io.whorl.internal.nearcache;
 
 import io.whorl.api.Codec;
 import io.whorl.api.WhorlException;
-import io.whorl.core.changes.ChangeListener;
-import io.whorl.core.changes.FollowScope;
-import io.whorl.core.changes.FollowScope.ListingContent;
-import io.whorl.core.changes.KeyChange;
-import io.whorl.core.changes.ListingCause;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.feature.changes.ChangeListener;
+import io.whorl.core.feature.changes.FollowScope;
+import io.whorl.core.feature.changes.FollowScope.ListingContent;
+import io.whorl.core.feature.changes.KeyChange;
+import io.whorl.core.feature.changes.ListingCause;
 import io.whorl.core.message.Failure;
 import io.whorl.internal.feed.ChangeFeed;
 import io.whorl.internal.feed.FollowedBucket;

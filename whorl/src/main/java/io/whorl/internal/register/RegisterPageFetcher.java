@@ -1,8 +1,8 @@
 package io.whorl.internal.register;
 
-import io.whorl.core.register.RegisterPage;
-import io.whorl.core.register.RegisterPage.ScannedRegister;
-import io.whorl.core.register.RegisterRange;
+import io.whorl.core.feature.register.RegisterPage;
+import io.whorl.core.feature.register.RegisterPage.ScannedRegister;
+import io.whorl.core.feature.register.RegisterRange;
 import io.whorl.internal.request.RequestSender;
 import io.whorl.internal.scan.PageFetcher;
 import io.whorl.internal.scan.ScanBounds;

@@ -1,7 +1,7 @@
 package io.whorl.internal.register;
 
 import io.whorl.api.Held;
-import io.whorl.core.register.RegisterPage.ScannedRegister;
+import io.whorl.core.feature.register.RegisterPage.ScannedRegister;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.internal.request.Encoding;
 import io.whorl.internal.request.RequestDispatcher;

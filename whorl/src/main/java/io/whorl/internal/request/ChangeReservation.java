@@ -1,9 +1,9 @@
 package io.whorl.internal.request;
 
-import io.whorl.core.register.GetPurpose;
-import io.whorl.core.register.RegisterOperation;
+import io.whorl.core.feature.register.GetPurpose;
+import io.whorl.core.feature.register.RegisterOperation;
+import io.whorl.core.feature.transaction.RegisterAddress;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.transaction.RegisterAddress;
 import java.util.Map;
 
 /** Reserves one register for a caller whose compare-and-sets keep losing. Used by one thread at a time. */

@@ -1,14 +1,14 @@
 package io.whorl.internal.request;
 
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.feature.register.GetPurpose;
+import io.whorl.core.feature.register.RegisterOperation;
+import io.whorl.core.feature.register.RegisterReservations;
+import io.whorl.core.feature.transaction.RegisterAddress;
+import io.whorl.core.feature.transaction.StepReply;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
-import io.whorl.core.register.GetPurpose;
-import io.whorl.core.register.RegisterOperation;
-import io.whorl.core.register.RegisterReservations;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.transaction.RegisterAddress;
-import io.whorl.core.transaction.StepReply;
 import io.whorl.internal.platform.Platform;
 import java.util.Collection;
 import java.util.Map;

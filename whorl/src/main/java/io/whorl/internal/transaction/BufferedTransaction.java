@@ -2,8 +2,8 @@ package io.whorl.internal.transaction;
 
 import io.whorl.api.Registers;
 import io.whorl.api.Transaction;
-import io.whorl.core.transaction.RegisterAddress;
-import io.whorl.core.transaction.TransactionCoordinator;
+import io.whorl.core.feature.transaction.RegisterAddress;
+import io.whorl.core.feature.transaction.TransactionCoordinator;
 import io.whorl.internal.register.RegisterOps;
 import io.whorl.internal.register.RegistersHandle;
 import io.whorl.internal.request.FailureTranslator;

@@ -1,9 +1,9 @@
 package io.whorl.internal.transaction;
 
-import io.whorl.core.register.GetPurpose;
-import io.whorl.core.register.RegisterOperation;
-import io.whorl.core.register.RegisterReservations;
-import io.whorl.core.transaction.RegisterAddress;
+import io.whorl.core.feature.register.GetPurpose;
+import io.whorl.core.feature.register.RegisterOperation;
+import io.whorl.core.feature.register.RegisterReservations;
+import io.whorl.core.feature.transaction.RegisterAddress;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.ReservationRenewer;
 import java.util.List;

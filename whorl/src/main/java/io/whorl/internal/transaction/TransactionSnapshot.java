@@ -1,7 +1,7 @@
 package io.whorl.internal.transaction;
 
 import io.whorl.api.Transaction;
-import io.whorl.core.transaction.RegisterAddress;
+import io.whorl.core.feature.transaction.RegisterAddress;
 import io.whorl.internal.platform.Platform;
 import java.util.ArrayList;
 import java.util.Collection;

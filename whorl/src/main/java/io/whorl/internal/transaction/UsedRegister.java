@@ -1,15 +1,15 @@
 package io.whorl.internal.transaction;
 
 import io.whorl.api.Transaction;
+import io.whorl.core.feature.register.RegisterOperation;
+import io.whorl.core.feature.register.RegisterResult;
+import io.whorl.core.feature.transaction.ObservedVersion;
+import io.whorl.core.feature.transaction.RegisterAddress;
+import io.whorl.core.feature.transaction.SwapContent;
+import io.whorl.core.feature.transaction.TransactionEntry;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterAttributes;
-import io.whorl.core.register.RegisterOperation;
-import io.whorl.core.register.RegisterResult;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.transaction.ObservedVersion;
-import io.whorl.core.transaction.RegisterAddress;
-import io.whorl.core.transaction.SwapContent;
-import io.whorl.core.transaction.TransactionEntry;
 
 /** What one run of a transaction's body has read from a register, and what it will write to it. */
 final class UsedRegister {

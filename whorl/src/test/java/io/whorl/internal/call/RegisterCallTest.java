@@ -3,9 +3,9 @@ package io.whorl.internal.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.feature.register.GetPurpose;
+import io.whorl.core.feature.register.RegisterOperation;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
-import io.whorl.core.register.GetPurpose;
-import io.whorl.core.register.RegisterOperation;
 import io.whorl.core.ring.ClusterLevel;
 import org.junit.jupiter.api.Test;
 

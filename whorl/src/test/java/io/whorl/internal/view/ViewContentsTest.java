@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
-import io.whorl.core.changes.FollowScope;
-import io.whorl.core.changes.FollowScope.ListingContent;
-import io.whorl.core.changes.KeyChange;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.feature.changes.FollowScope;
+import io.whorl.core.feature.changes.FollowScope.ListingContent;
+import io.whorl.core.feature.changes.KeyChange;
 import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.ring.BucketDefinition;

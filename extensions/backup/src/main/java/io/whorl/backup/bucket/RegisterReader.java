@@ -5,7 +5,7 @@ import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.Codec;
 import io.whorl.api.Held;
 import io.whorl.api.Scan;
-import io.whorl.core.register.RegisterPage.ScannedRegister;
+import io.whorl.core.feature.register.RegisterPage.ScannedRegister;
 import io.whorl.internal.changes.GroupRegister;
 import io.whorl.internal.lock.LockValues;
 import io.whorl.internal.raw.RawBucket;

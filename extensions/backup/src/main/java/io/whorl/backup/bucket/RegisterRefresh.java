@@ -1,6 +1,6 @@
 package io.whorl.backup.bucket;
 
-import io.whorl.core.register.RegisterPage.ScannedRegister;
+import io.whorl.core.feature.register.RegisterPage.ScannedRegister;
 import io.whorl.internal.register.RawRegisters;
 import io.whorl.internal.scan.RawPage;
 import io.whorl.internal.scan.ScanPosition;

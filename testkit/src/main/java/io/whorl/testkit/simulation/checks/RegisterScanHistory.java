@@ -1,8 +1,8 @@
 package io.whorl.testkit.simulation.checks;
 
-import io.whorl.core.register.RegisterPage;
-import io.whorl.core.register.RegisterPage.ScannedRegister;
-import io.whorl.core.register.RegisterRange;
+import io.whorl.core.feature.register.RegisterPage;
+import io.whorl.core.feature.register.RegisterPage.ScannedRegister;
+import io.whorl.core.feature.register.RegisterRange;
 import io.whorl.core.version.ByteKey;
 import io.whorl.testkit.simulation.checks.RegisterHistory.RecordedRegisterCall;
 import io.whorl.testkit.simulation.checks.RegisterHistory.RegisterCallType;

@@ -1,5 +1,6 @@
 package io.whorl.testkit.simulation.product;
 
+import io.whorl.core.feature.transaction.RegisterAddress;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
@@ -7,7 +8,6 @@ import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.StoredRegisters;
-import io.whorl.core.transaction.RegisterAddress;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SimulatedStorage;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.whorl.testkit.simulation.transaction;
 import static io.whorl.testkit.simulation.checks.TransactionHistory.ABSENT;
 
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.transaction.ObservedVersion;
-import io.whorl.core.transaction.RegisterAddress;
+import io.whorl.core.feature.transaction.ObservedVersion;
+import io.whorl.core.feature.transaction.RegisterAddress;
 import io.whorl.testkit.simulation.checks.TransactionHistory;
 import io.whorl.testkit.simulation.checks.TransactionHistory.RecordedCall;
 import io.whorl.testkit.simulation.transaction.ModelProcess.ModelCall;

@@ -1,0 +1,93 @@
+package io.whorl.core.feature.register;
+
+import java.util.Collection;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+
+/** A map of one partition, from which the lane's {@link RegisterCaches} evicts the entries that were put longest ago. */
+final class RegisterCache<K, V> {
+    /** The estimated heap of an entry, without the bytes of a register's key. */
+    private static final int ENTRY_BYTES = 160;
+
+    private final RegisterCaches owner;
+    private final ToIntFunction<K> keyBytes;
+    private final Consumer<V> onEvicted;
+    private Map<K, V> entries = new LinkedHashMap<>();
+    private int peakSize;
+    private long bytes;
+    private boolean closed;
+
+    RegisterCache(RegisterCaches owner, ToIntFunction<K> keyBytes, Consumer<V> onEvicted) {
+        this.owner = owner;
+        this.keyBytes = keyBytes;
+        this.onEvicted = onEvicted;
+    }
+
+    V get(K key) {
+        return entries.get(key);
+    }
+
+    /** Returns the values, oldest first. */
+    Collection<V> values() {
+        return entries.values();
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    /** Makes this the newest entry. Any entry may be evicted meanwhile, including this one. */
+    void put(K key, V value) {
+        if (closed) {
+            onEvicted.accept(value);
+            return;
+        }
+        remove(key);
+        entries.put(key, value);
+        peakSize = Math.max(peakSize, entries.size());
+        count(weight(key));
+        owner.evictOverflow();
+    }
+
+    void remove(K key) {
+        if (entries.remove(key) != null) {
+            count(-weight(key));
+        }
+    }
+
+    void evictOldest() {
+        Iterator<Map.Entry<K, V>> oldestFirst = entries.entrySet().iterator();
+        Map.Entry<K, V> oldest = oldestFirst.next();
+        count(-weight(oldest.getKey()));
+        onEvicted.accept(oldest.getValue());
+        oldestFirst.remove();
+    }
+
+    void shrinkTo(long maxBytes) {
+        while (bytes > maxBytes) {
+            evictOldest();
+        }
+        if (entries.size() < peakSize / 4) {
+            entries = new LinkedHashMap<>(entries); // a hash table never shrinks
+            peakSize = entries.size();
+        }
+    }
+
+    /** Evicts all current and future entries. */
+    void close() {
+        closed = true;
+        shrinkTo(0);
+    }
+
+    private long weight(K key) {
+        return ENTRY_BYTES + keyBytes.applyAsInt(key);
+    }
+
+    private void count(long deltaBytes) {
+        bytes += deltaBytes;
+        owner.count(deltaBytes);
+    }
+}

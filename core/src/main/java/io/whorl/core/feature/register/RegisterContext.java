@@ -1,0 +1,154 @@
+package io.whorl.core.feature.register;
+
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.congestion.LargeRecordTurn;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.RandomSource;
+import io.whorl.core.spi.SkippedTime;
+import io.whorl.core.spi.StorageEngine;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The services that a shard offers to its registers: the time, timers, storage and messaging. Confined to the shard's
+ * lane.
+ */
+public interface RegisterContext {
+
+    /** Returns this node. */
+    NodeId self();
+
+    /** Returns the lane's monotonic time in nanoseconds. */
+    long now();
+
+    /** Returns the time that a test has skipped. */
+    default SkippedTime skippedTime() {
+        return SkippedTime.NONE;
+    }
+
+    /**
+     * Returns the time to compare an expiry with, in milliseconds since 1970. Returns 0 while this node knows too few of the
+     * members' clocks, so that its own wrong clock cannot remove a value.
+     */
+    long clusterMillis();
+
+    /** Like {@link #clusterMillis}, but returns the earliest clock that this node knows instead of 0. */
+    default long estimatedClusterMillis() {
+        return clusterMillis();
+    }
+
+    /** Returns true if a value with these attributes has expired. Reads no clock for a value that never expires. */
+    default boolean isExpired(RegisterAttributes attributes) {
+        return attributes.expiresAt() != 0 && attributes.isExpiredAt(clusterMillis());
+    }
+
+    /**
+     * Replaces an intent that a command has found with the outcome of its transaction.
+     *
+     * @param callback receives a later state of the register, which may be another intent, by the command's deadline
+     */
+    void resolveIntent(RegisterCommand command, RegisterResult intent, Callback<RegisterResult> callback);
+
+    /** Runs the task on the lane after the given delay. */
+    Lane.Timer schedule(long delayNanos, Runnable task);
+
+    /** Returns the source of random delays and of unique numbers. */
+    RandomSource random();
+
+    /** Returns the engine that stores the registers. */
+    StorageEngine storage();
+
+    /** Returns true if there is space for a value that a writer has accepted. */
+    default boolean hasSpaceForValue() {
+        return storage().hasSpace();
+    }
+
+    /** Runs the task on the lane once everything stored so far is durable. */
+    void afterSync(Runnable task);
+
+    /** Like {@link #afterSync}, but first waits briefly for a sync that other work causes. */
+    default void afterDeferredSync(Runnable task) {
+        afterSync(task);
+    }
+
+    /** Returns the replica nodes that the fastest majority does not need; none unless all are near, healthy and complete. */
+    default Set<NodeId> surplusReplicas(ReplicaId id) {
+        return Collections.emptySet();
+    }
+
+    /**
+     * Returns the slots in the newest cluster state that the shard knows; empty if that state has no such registers.
+     */
+    Optional<RegisterSlots> slots(ReplicaId id);
+
+    /** Returns true if the node is connected, not shutting down, and not marked dead. Always true for this node. */
+    boolean isReachable(NodeId node);
+
+    /**
+     * Returns true if the node is suspected or silent, so that another node should be asked if there
+     * is one.
+     */
+    boolean isUnresponsive(NodeId node);
+
+    /** Returns true if the node is reachable and not unresponsive. */
+    default boolean isResponsive(NodeId node) {
+        return isReachable(node) && !isUnresponsive(node);
+    }
+
+    /** Returns true if the node has stopped answering requests. A suspected node may only be busy. */
+    default boolean isSilent(NodeId node) {
+        return false;
+    }
+
+    /** Returns true if the node is responsive, has not stalled recently, and is not demoted for being slow. */
+    default boolean isFitToWrite(NodeId node) {
+        return isResponsive(node);
+    }
+
+    /** Returns the round-trip time to the farthest replica node in a distant zone, or 0 if there is none. */
+    default long distanceNanos(RegisterSlots slots) {
+        return 0;
+    }
+
+    /** Returns the time within which the fastest other replica node usually responds, or 0 if that is unknown. */
+    default long usualResponseNanos(RegisterSlots slots) {
+        return 0;
+    }
+
+    /** Returns the turn that the node's transfers share. By default, a transfer shares it with no other. */
+    default LargeRecordTurn largeRecordTurn() {
+        return new LargeRecordTurn();
+    }
+
+    /** Returns true if all replica nodes understand digests, and a value of this size is worth one. */
+    boolean prefersDigest(RegisterSlots slots, int valueBytes);
+
+    /** Sends a message, possibly to this node itself. The message may be lost. */
+    void send(NodeId to, RegisterMessage message);
+
+    /** Like {@link #send}, for a request that the writer must not begin after the given time of {@link #now}. */
+    default void sendToWriter(NodeId writer, RegisterMessage.RegisterWriterRequest request, long deadlineNanos) {
+        send(writer, request);
+    }
+
+    /**
+     * Sends a response to the given incarnation of a node. Another incarnation would mistake it for the response to one
+     * of its own requests.
+     */
+    void respond(NodeId to, long incarnation, RegisterMessage message);
+
+    /** Returns the shard's register requests that are waiting for responses. */
+    RegisterRequestTable requests();
+
+    /** Returns the memory that the shard's partitions share. */
+    RegisterCaches caches();
+
+    /** Returns the planted bugs that are enabled; none outside tests. */
+    PlantedBugs bugs();
+}

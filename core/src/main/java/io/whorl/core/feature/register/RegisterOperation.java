@@ -1,0 +1,170 @@
+package io.whorl.core.feature.register;
+
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.ring.ReplicaId;
+
+/**
+ * A caller's operation on a register, before its partition is known. See {@link RegisterCommand}.
+ *
+ * @param key the register's key
+ * @param type the type of the operation
+ * @param expected the version to replace or remove. For a putIfAbsent, the highest version in the partition that the
+ *     caller had seen before it first sent the operation. For a get, the code of a {@link GetPurpose}
+ * @param operationId the caller's id for the operation; not 0
+ * @param value the new value; null for none
+ * @param maybeSent whether the operation may have been sent before
+ * @param after a version that is lower than that of any change which an attempt of this operation can make; 0 if unknown
+ * @param timeToLiveMillis the time to live of the new value; 0 if it never expires. It is relative, so that a client's
+ *     clock does not matter
+ * @param fixedBound true if the coordinator must not raise the {@code expected} of a putIfAbsent. If the register was
+ *     removed after that version, the result is then not applied and has no value. Older releases ignore it
+ * @param sparesLock true if a replace or remove must not apply to the value of a lock. Older releases ignore it
+ * @param priority the priority of the transaction that has reserved the register, or 0; see {@link RegisterReservations}.
+ *     Older releases ignore it
+ */
+public record RegisterOperation(
+        byte[] key,
+        RegisterOperationType type,
+        long expected,
+        long operationId,
+        byte[] value,
+        boolean maybeSent,
+        long after,
+        long timeToLiveMillis,
+        boolean fixedBound,
+        boolean sparesLock,
+        long priority) {
+    /** Creates an operation whose bound the coordinator may raise. */
+    public RegisterOperation(
+            byte[] key,
+            RegisterOperationType type,
+            long expected,
+            long operationId,
+            byte[] value,
+            boolean maybeSent,
+            long after,
+            long timeToLiveMillis) {
+        this(key, type, expected, operationId, value, maybeSent, after, timeToLiveMillis, false, false, 0);
+    }
+
+    /** Creates an operation about whose earlier attempts only {@code expected} is known. */
+    public RegisterOperation(
+            byte[] key, RegisterOperationType type, long expected, long operationId, byte[] value, boolean maybeSent) {
+        this(key, type, expected, operationId, value, maybeSent, 0, 0);
+    }
+
+    /** Returns this operation as one of the transaction with the given priority. */
+    public RegisterOperation withPriority(long transaction) {
+        return new RegisterOperation(
+                key,
+                type,
+                expected,
+                operationId,
+                value,
+                maybeSent,
+                after,
+                timeToLiveMillis,
+                fixedBound,
+                sparesLock,
+                transaction);
+    }
+
+    /** Returns this get, marked to ask further nodes if the first ones run a release that reports no age. */
+    public RegisterOperation needingAge() {
+        return new RegisterOperation(key, type, GetPurpose.NEEDS_AGE.code(), operationId, value, maybeSent);
+    }
+
+    /** Returns this get, marked as one that a change of the register will probably follow. */
+    public RegisterOperation precedingChange() {
+        return new RegisterOperation(key, type, GetPurpose.PRECEDES_CHANGE.code(), operationId, value, maybeSent);
+    }
+
+    /** Returns true if this is a get that was marked by {@link #needingAge}. */
+    public boolean needsAge() {
+        return GetPurpose.of(type, expected) == GetPurpose.NEEDS_AGE;
+    }
+
+    /** Returns true if this is a get that reserves its register. */
+    public boolean reserves() {
+        GetPurpose purpose = GetPurpose.of(type, expected);
+        return purpose == GetPurpose.RESERVE_TO_READ || purpose == GetPurpose.RESERVE_TO_CHANGE;
+    }
+
+    /** Returns this reserving get as that of a caller that writes nothing, whose reservation soon yields to writers. */
+    public RegisterOperation forReader() {
+        return new RegisterOperation(
+                        key,
+                        type,
+                        GetPurpose.RESERVE_TO_READ.code(),
+                        RegisterReservations.READER_OPERATION_ID,
+                        null,
+                        maybeSent)
+                .withPriority(priority);
+    }
+
+    /** Returns true if this is a get that only extends or ends a reservation. */
+    public boolean maintainsReservation() {
+        return priority != 0 && GetPurpose.of(type, expected).maintainsReservation();
+    }
+
+    /** Returns this operation, marked as one that may have been sent before. */
+    public RegisterOperation asRetry() {
+        return new RegisterOperation(
+                key,
+                type,
+                expected,
+                operationId,
+                value,
+                true,
+                after,
+                timeToLiveMillis,
+                fixedBound,
+                sparesLock,
+                priority);
+    }
+
+    /** Returns this change, which does not apply if the register holds a lock. */
+    public RegisterOperation sparingLock() {
+        return new RegisterOperation(
+                key,
+                type,
+                expected,
+                operationId,
+                value,
+                maybeSent,
+                after,
+                timeToLiveMillis,
+                fixedBound,
+                true,
+                priority);
+    }
+
+    /** Returns this putIfAbsent, which applies only if the register was removed no later than the given version. */
+    public RegisterOperation withFixedBound(long version) {
+        return new RegisterOperation(
+                key, type, version, operationId, value, maybeSent, after, timeToLiveMillis, true, sparesLock, priority);
+    }
+
+    /**
+     * Returns the command that executes this operation in the given partition.
+     *
+     * @param attributes the attributes of the new value, with the expiry that results from the time to live
+     */
+    public RegisterCommand toCommand(ReplicaId id, long deadlineNanos, RegisterAttributes attributes) {
+        return new RegisterCommand(
+                id,
+                key,
+                type,
+                expected,
+                operationId,
+                value,
+                maybeSent,
+                after,
+                fixedBound,
+                sparesLock,
+                deadlineNanos,
+                attributes,
+                priority);
+    }
+}

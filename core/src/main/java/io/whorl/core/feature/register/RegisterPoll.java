@@ -1,0 +1,384 @@
+package io.whorl.core.feature.register;
+
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.congestion.Backoff;
+import io.whorl.core.congestion.TransferWindow;
+import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
+import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
+import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;
+import io.whorl.core.message.RegisterMessage.RegisterReplicaStatus;
+import io.whorl.core.message.consensus.RegisterAge;
+import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.message.consensus.Term;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/**
+ * Sends one request to all replicas of a partition's registers, and collects the responses. The request is resent to
+ * the replicas that have not responded, until the responses satisfy a condition.
+ */
+final class RegisterPoll implements RegisterRequestTable.ResponseListener {
+    /**
+     * The measured round trip is added, because the callers take a retry to mean that a replica is late, and because retries
+     * would add to an overload that makes all replicas slow.
+     */
+    private static final long RETRY_INTERVAL_NANOS = 150_000_000L;
+
+    /** A lost request must be repeated well within a caller's timeout. */
+    private static final long MAX_RESPONSE_NANOS = 600_000_000L;
+
+    /** The first retry allows for a link of 4 Mbit/s, and each further one for a narrower link. */
+    private static final long NANOS_PER_BYTE = 2_000;
+
+    private static final long MAX_TRANSFER_NANOS = 2_000_000_000L;
+    private static final int MIN_BULK_BYTES = 1 << 10;
+    private static final long BULK_RETRY_NANOS = 3_000_000_000L;
+    private static final int MAX_BULK_RETRY_FACTOR = 4;
+
+    private final RegisterContext context;
+    private final RegisterSlots slots;
+    private final Predicate<RegisterPoll> isEnough;
+    private final Consumer<RegisterReplicaResponse> onRejection;
+    private final Set<NodeId> replicaNodes;
+    private final Map<NodeId, RegisterReplicaResponse> responses = new LinkedHashMap<>(4);
+    private final long startedAt;
+    private Map<NodeId, RegisterReplicaResponse> lacking = Collections.emptyMap();
+    private Set<NodeId> unable = Collections.emptySet();
+    private long sentAt;
+    private long resentAt;
+    private int retries;
+    private int bulkRetries;
+    private boolean ended;
+    private RegisterReplicaRequest request;
+    /** The request for the replicas that have not asked for the value; null if all get the value. */
+    private RegisterReplicaRequest digestRequest;
+
+    private Set<NodeId> needingValue = Collections.emptySet();
+    private Set<NodeId> deferring = Collections.emptySet();
+    private boolean isNewChange;
+
+    /**
+     * @param isEnough called after each response and each retry until it returns true; it may start the next step
+     *     itself
+     * @param onRejection called for each replica that knows newer slots, or has promised a higher term
+     */
+    RegisterPoll(
+            RegisterContext context,
+            RegisterSlots slots,
+            Predicate<RegisterPoll> isEnough,
+            Consumer<RegisterReplicaResponse> onRejection) {
+        this.context = context;
+        this.slots = slots;
+        this.isEnough = isEnough;
+        this.onRejection = onRejection;
+        this.replicaNodes = slots.replicaNodes();
+        this.startedAt = context.now();
+    }
+
+    /**
+     * Sends the request to all replicas. See {@link RegisterReplicaRequest} for the parameters. For {@code STORE_DIGEST}, pass
+     * the whole record, which is sent to each replica that asks for it.
+     */
+    void begin(
+            ReplicaId id,
+            Term term,
+            long purgedVersion,
+            RegisterReplicaAction task,
+            byte[] key,
+            RegisterRecord record) {
+        request = new RegisterReplicaRequest(
+                context.requests().add(this),
+                id,
+                slots.slotsEpoch(),
+                term,
+                purgedVersion,
+                task,
+                key,
+                record,
+                false,
+                isNewChange);
+        if (task == RegisterReplicaAction.STORE_DIGEST) {
+            digestRequest = request.with(task, RecordDigests.of(record));
+            request = request.with(RegisterReplicaAction.STORE, record);
+        }
+        sentAt = startedAt;
+        resentAt = startedAt;
+        for (NodeId replicaNode : replicaNodes) {
+            send(replicaNode);
+        }
+    }
+
+    /** Lets these replicas wait for a later sync, unless the request has to be repeated. Call before {@link #begin}. */
+    void allowToDefer(Set<NodeId> nodes) {
+        deferring = nodes;
+    }
+
+    /** Marks the record as one that the writer has just made. Call before {@link #begin}. */
+    void markAsNewChange() {
+        isNewChange = true;
+    }
+
+    private void send(NodeId replicaNode) {
+        RegisterReplicaRequest next =
+                digestRequest == null || needingValue.contains(replicaNode) ? request : digestRequest;
+        context.send(replicaNode, retries == 0 && deferring.contains(replicaNode) ? next.asDeferrable() : next);
+    }
+
+    /** Ends the poll. Further responses are ignored. */
+    void end() {
+        if (!ended) {
+            ended = true;
+            context.requests().remove(request.request());
+        }
+    }
+
+    @Override
+    public void onResponse(NodeId from, RegisterMessage message) {
+        if (ended || !(message instanceof RegisterReplicaResponse response) || !replicaNodes.contains(from)) {
+            return;
+        }
+        if (response.verdict() == RegisterReplicaStatus.UNABLE) {
+            unable = new LinkedHashSet<>(unable);
+            unable.add(from);
+        } else if (response.verdict() == RegisterReplicaStatus.LACKING) {
+            lacking = new LinkedHashMap<>(lacking);
+            lacking.put(from, response);
+            endIfEnough();
+        } else if (response.verdict() == RegisterReplicaStatus.DONE) {
+            responses.put(from, response);
+            endIfEnough();
+        } else if (response.verdict() == RegisterReplicaStatus.VALUE_NEEDED) {
+            sendValue(from);
+        } else {
+            onRejection.accept(response);
+        }
+    }
+
+    private void sendValue(NodeId replicaNode) {
+        needingValue = new LinkedHashSet<>(needingValue);
+        if (needingValue.add(replicaNode)) {
+            // The time until a replica is late counts from the sending of the value.
+            retries = 0;
+            sentAt = context.now();
+            resentAt = sentAt;
+            send(replicaNode);
+        }
+    }
+
+    @Override
+    public void onTick() {
+        long now = context.now();
+        long waitedNanos = now - sentAt;
+        if (!ended && waitedNanos >= RETRY_INTERVAL_NANOS && waitedNanos >= RETRY_INTERVAL_NANOS + responseNanos()) {
+            sentAt = now;
+            retries++;
+            resend(now);
+            endIfEnough();
+        }
+    }
+
+    private long responseNanos() {
+        long usualNanos = Math.min(MAX_RESPONSE_NANOS, context.usualResponseNanos(slots));
+        return Math.max(context.distanceNanos(slots), Math.max(usualNanos, transferNanos()));
+    }
+
+    /** Returns the time for a large value to cross a narrow link. For a read, the first response shows the value's size. */
+    private long transferNanos() {
+        RegisterRecord read = newest();
+        long bytes = read == null || read.isRemoved() ? request.bytes() : read.value().length;
+        return bytes < MIN_BULK_BYTES || isMajority()
+                ? 0
+                : Math.min(MAX_TRANSFER_NANOS, bytes * NANOS_PER_BYTE * (retries + 1));
+    }
+
+    /**
+     * A large value may still be queued on a narrow link, and further copies would only lengthen that queue. Once a majority has
+     * the value, no caller waits for it, so it is resent late and ever more rarely.
+     */
+    private void resend(long now) {
+        boolean isBulk = request.bytes() >= MIN_BULK_BYTES && isMajority();
+        long firstNanos = BULK_RETRY_NANOS + TransferWindow.slowestTransferNanos(request.bytes());
+        long dueNanos = Backoff.upToFactor(firstNanos, MAX_BULK_RETRY_FACTOR).delayAfter(bulkRetries);
+        if (!isBulk || now - resentAt >= dueNanos) {
+            bulkRetries += isBulk ? 1 : 0;
+            resentAt = now;
+            replicaNodes.stream()
+                    .filter(replicaNode -> !responses.containsKey(replicaNode))
+                    .forEach(this::send);
+        }
+    }
+
+    private void endIfEnough() {
+        if (isEnough.test(this)) {
+            end();
+        }
+    }
+
+    Map<NodeId, RegisterReplicaResponse> responses() {
+        return responses;
+    }
+
+    /** Returns the responses together with those of incomplete replicas, which must not count toward a majority. */
+    Map<NodeId, RegisterReplicaResponse> responsesWithLacking() {
+        Map<NodeId, RegisterReplicaResponse> all = new LinkedHashMap<>(lacking);
+        all.putAll(responses);
+        return all;
+    }
+
+    /** Returns false if a digest has been enough for every replica so far. */
+    boolean hasSentValue() {
+        return digestRequest == null || !needingValue.isEmpty();
+    }
+
+    /** Returns how many retry intervals have passed. */
+    int retries() {
+        return retries;
+    }
+
+    long startedAt() {
+        return startedAt;
+    }
+
+    /** Returns true if a majority is impossible, because too many replicas lack data that no node can provide. */
+    boolean isMajorityLost() {
+        return !lacking.isEmpty() && !slots.isMajority(replicaNode -> !lacking.containsKey(replicaNode));
+    }
+
+    /** Returns true if a majority needs a replica that has reported full storage or unreadable data. */
+    boolean isBlockedByStorage() {
+        return !unable.isEmpty()
+                && !canReachMajority(replicaNode -> !unable.contains(replicaNode) && context.isReachable(replicaNode));
+    }
+
+    boolean isMajority() {
+        return isMajorityOf(responses::containsKey);
+    }
+
+    /** Returns true if a majority has the given record. For null, returns true if a majority has no record. */
+    boolean isMajority(RegisterRecord record) {
+        return isMajorityOf(replicaNode -> {
+            RegisterReplicaResponse response = responses.get(replicaNode);
+            return response != null && RegisterRecord.same(response.record(), record);
+        });
+    }
+
+    private boolean isMajorityOf(Predicate<NodeId> matches) {
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.MOVING_REGISTERS_COUNTED_BY_ONE)) {
+            return PlantedRegisterMajority.isMajorityByAnyOwner(slots, matches);
+        }
+        return slots.isMajority(matches);
+    }
+
+    /** Returns the replicas that have neither responded nor reported that they lack data. */
+    Set<NodeId> outstanding() {
+        Set<NodeId> nodes = new LinkedHashSet<>(replicaNodes);
+        nodes.removeAll(responses.keySet());
+        nodes.removeAll(lacking.keySet());
+        return nodes;
+    }
+
+    /** Returns true if an {@linkplain #outstanding outstanding} replica is not known to be down or unresponsive. */
+    boolean expectsMoreResponses() {
+        for (NodeId replicaNode : replicaNodes) {
+            if (!responses.containsKey(replicaNode)
+                    && !lacking.containsKey(replicaNode)
+                    && context.isResponsive(replicaNode)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    boolean allResponded() {
+        return responses.size() == replicaNodes.size();
+    }
+
+    /** Returns true if all incoming replicas, which have to receive every register, have responded. */
+    boolean incomingResponded() {
+        return responses.keySet().containsAll(slots.incomingNodes());
+    }
+
+    /** Returns the newest record in any response, or null if there is none. */
+    RegisterRecord newest() {
+        return newestOf(responses);
+    }
+
+    static RegisterRecord newestOf(Map<NodeId, RegisterReplicaResponse> responses) {
+        RegisterRecord newest = null;
+        for (RegisterReplicaResponse response : responses.values()) {
+            if (response.record() != null && response.record().isNewerThan(newest)) {
+                newest = response.record();
+            }
+        }
+        return newest;
+    }
+
+    /** Returns the age of a record that was read, as far as the responses show it. The record may be null. */
+    RegisterAge age(RegisterRecord record) {
+        if (record == null) {
+            return RegisterAge.UNKNOWN;
+        }
+        long stored = 0;
+        long committed = 0;
+        boolean complete = false;
+        for (NodeId replica : responses.keySet()) {
+            long age = ageAt(replica, record);
+            stored = Math.max(stored, age);
+            RegisterReplicaResponse response = responses.get(replica);
+            complete |= response.ageComplete() && record.isSameChange(response.record());
+            if (age > committed && isMajorityOf(other -> ageAt(other, record) >= age)) {
+                committed = age;
+            }
+        }
+        return new RegisterAge(stored, committed, complete);
+    }
+
+    private long ageAt(NodeId replica, RegisterRecord record) {
+        RegisterReplicaResponse response = responses.get(replica);
+        return response != null && record.isSameChange(response.record()) ? response.ageNanos() : 0;
+    }
+
+    /** Returns true if the replicas that have responded and those that may still respond form a majority. */
+    boolean canReachMajority(Predicate<NodeId> mayRespond) {
+        return slots.isMajority(replica -> responses.containsKey(replica) || mayRespond.test(replica));
+    }
+
+    /** Returns the highest version that a majority has reached, so that every later change gets a higher one. */
+    long reachedVersion() {
+        long reached = 0;
+        for (RegisterReplicaResponse response : responses.values()) {
+            long version = response.highestVersion();
+            if (version > reached && isMajorityOf(replica -> hasReached(replica, version))) {
+                reached = version;
+            }
+        }
+        return reached;
+    }
+
+    private boolean hasReached(NodeId replica, long version) {
+        RegisterReplicaResponse response = responses.get(replica);
+        return response != null && response.highestVersion() >= version;
+    }
+
+    /** Returns the highest version of a purged tombstone in any response. */
+    long purgedVersion() {
+        return purgedVersionOf(responses);
+    }
+
+    static long purgedVersionOf(Map<NodeId, RegisterReplicaResponse> responses) {
+        return responses.values().stream()
+                .mapToLong(RegisterReplicaResponse::swept)
+                .max()
+                .orElse(0);
+    }
+}

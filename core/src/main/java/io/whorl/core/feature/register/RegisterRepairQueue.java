@@ -1,0 +1,107 @@
+package io.whorl.core.feature.register;
+
+import io.whorl.core.congestion.TransferWindow;
+import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.spi.StorageFailure;
+import io.whorl.core.version.ByteKey;
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * Starts a writer's repairs as fast as a {@link TransferWindow} allows, so that their values leave room for callers on a narrow
+ * link. A repair that waits here does not hold up the operations on its register.
+ */
+final class RegisterRepairQueue {
+    private static final int MIN_WINDOW_BYTES = 8 << 10;
+
+    /** What the messages of a repair need apart from the key and the value. */
+    private static final int OVERHEAD_BYTES = 128;
+
+    private static final int UNREAD = -1;
+
+    private record QueuedRepair(ByteKey key, Runnable onDone) {}
+
+    private final RegisterContext context;
+    private final TermWriter writer;
+    private final TransferWindow window;
+    private final Queue<QueuedRepair> queue = new ArrayDeque<>();
+
+    /** The estimate for a value that this node lacks. */
+    private int lastValueBytes = MIN_WINDOW_BYTES;
+
+    /** The size of the first queued value, or {@link #UNREAD}. It saves reading that value again while it waits. */
+    private int nextValueBytes = UNREAD;
+
+    private boolean isPausing;
+
+    RegisterRepairQueue(RegisterContext context, TermWriter writer) {
+        this.context = context;
+        this.writer = writer;
+        // Each partition has a window, so even one value of this size from each would fill a narrow link.
+        this.window = new TransferWindow(MIN_WINDOW_BYTES, context.largeRecordTurn(), MIN_WINDOW_BYTES);
+    }
+
+    /** @param onDone not called if the term ends first */
+    void add(ByteKey key, Runnable onDone) {
+        queue.add(new QueuedRepair(key, onDone));
+        if (queue.size() == 1) {
+            window.restartIfIdle(context.now());
+            startRepairs();
+        }
+    }
+
+    boolean isEmpty() {
+        return queue.isEmpty();
+    }
+
+    /** Leaves the waiting repairs to the next term. */
+    void close() {
+        queue.forEach(repair -> writer.backlog().onMissed(repair.key));
+        queue.clear();
+        window.abandon(context.now());
+    }
+
+    private void startRepairs() {
+        while (!queue.isEmpty() && !isPausing && window.freeBytes() > 0) {
+            long pauseNanos = window.pauseNanos(context.now());
+            if (pauseNanos == 0) {
+                pauseNanos = window.nanosUntilTurn(nextValueBytes(), context.now());
+            }
+            if (pauseNanos > 0) {
+                isPausing = true;
+                context.schedule(pauseNanos, () -> {
+                    isPausing = false;
+                    startRepairs();
+                });
+            } else if (!queue.isEmpty()) { // Reading a damaged value may have ended the term.
+                start(queue.remove());
+            }
+        }
+    }
+
+    private int nextValueBytes() {
+        if (nextValueBytes == UNREAD) {
+            RegisterRecord local =
+                    StorageFailure.getUnlessQuarantined(() -> writer.localRecord(queue.element().key), failure -> null);
+            nextValueBytes = local == null ? lastValueBytes : valueBytes(local);
+        }
+        return nextValueBytes;
+    }
+
+    private void start(QueuedRepair repair) {
+        int keyBytes = OVERHEAD_BYTES + repair.key.bytes().length;
+        TransferWindow.WindowShare share = window.reserve(keyBytes + nextValueBytes, context.now());
+        nextValueBytes = UNREAD;
+        writer.submit(new RegisterRepair(context, writer, repair.key, (stored, hasSentValue) -> {
+            lastValueBytes = valueBytes(stored);
+            // A digest crosses any link quickly, and must not open the window for a burst of values.
+            window.complete(share, keyBytes + (hasSentValue ? lastValueBytes : 0), context.now());
+            repair.onDone.run();
+            startRepairs();
+        }));
+    }
+
+    private static int valueBytes(RegisterRecord record) {
+        return record == null || record.isRemoved() ? 0 : record.value().length;
+    }
+}

@@ -1,0 +1,73 @@
+package io.whorl.core.feature.register;
+
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+
+/**
+ * An operation on a register whose caller must never see an intent. If the operation finds one, it has the intent
+ * resolved and continues.
+ */
+final class ResolvingOperation implements Callback<RegisterResult> {
+    private final RegisterContext context;
+    private final RegisterCommand command;
+    private final Callback<RegisterResult> callback;
+
+    ResolvingOperation(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
+        this.context = context;
+        this.command = command;
+        this.callback = callback;
+    }
+
+    /** Starts an operation. The callback is notified of the outcome by the deadline. */
+    static void begin(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
+        beginUnresolved(context, command, new ResolvingOperation(context, command, callback));
+    }
+
+    /** Starts an operation whose result may be an intent. */
+    static void beginUnresolved(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
+        if (command.type() == RegisterOperationType.GET) {
+            RegisterGet.begin(context, command, callback);
+        } else {
+            RegisterChange.begin(context, command, callback);
+        }
+    }
+
+    @Override
+    public void onSuccess(RegisterResult result) {
+        if (!result.attributes().intent()) {
+            callback.onSuccess(result);
+        } else if (command.priority() != 0 && command.purpose().maintainsReservation()) {
+            // A writer of an older release has executed a plain get. Resolving could abort the caller's own
+            // transaction.
+            callback.onSuccess(new RegisterResult(false, 0, null));
+        } else if (command.type() == RegisterOperationType.GET) {
+            context.resolveIntent(command, result, this);
+        } else {
+            resolveAndRepeat(result);
+        }
+    }
+
+    /**
+     * A change is sent again even if its version is now out of date. Another process may have applied it meanwhile with
+     * the same token, and only the writer knows that.
+     */
+    private void resolveAndRepeat(RegisterResult intent) {
+        context.resolveIntent(command, intent, new Callback<>() {
+            @Override
+            public void onSuccess(RegisterResult resolved) {
+                begin(context, command.unappliedUpTo(intent.version()), callback);
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                callback.onFailure(failure);
+            }
+        });
+    }
+
+    @Override
+    public void onFailure(Failure failure) {
+        callback.onFailure(failure);
+    }
+}

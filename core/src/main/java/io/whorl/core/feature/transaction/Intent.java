@@ -1,0 +1,39 @@
+package io.whorl.core.feature.transaction;
+
+import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.version.ByteReader;
+import io.whorl.core.version.ByteWriter;
+
+/**
+ * The content of a register that a transaction has prepared. It keeps all other operations out until the transaction is
+ * decided.
+ *
+ * <pre>
+ * intent  = address of the transaction record | content before | content after
+ * address = varint bucket | bytes key
+ * content = u8 0 for none, or u8 1 | varint expiry, or 0 | bytes value
+ * </pre>
+ */
+record Intent(RegisterAddress transaction, SwapContent before, SwapContent after) {
+    private static final int OVERHEAD_BYTES = 64;
+
+    static Intent decode(byte[] bytes) {
+        ByteReader in = new ByteReader(bytes);
+        Intent intent = new Intent(RegisterAddress.read(in), SwapContent.read(in), SwapContent.read(in));
+        in.expectEnd();
+        return intent;
+    }
+
+    SwapContent encode() {
+        ByteWriter out = new ByteWriter(OVERHEAD_BYTES + before.size() + after.size());
+        transaction.write(out);
+        before.write(out);
+        after.write(out);
+        return new SwapContent(out.toByteArray(), RegisterAttributes.INTENT);
+    }
+
+    /** Returns the content that replaces this intent. */
+    SwapContent outcome(boolean committed) {
+        return committed ? after : before;
+    }
+}

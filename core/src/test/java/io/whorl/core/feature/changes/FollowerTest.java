@@ -1,0 +1,303 @@
+package io.whorl.core.feature.changes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Conflicts;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.feature.changes.FollowScope.ListingContent;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowResult;
+import io.whorl.core.message.FollowMessage.FollowSource;
+import io.whorl.core.message.Mutation;
+import io.whorl.core.message.TransferMessage;
+import io.whorl.core.meter.Gauge;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.spi.Space;
+import io.whorl.core.testing.RecordingCallback;
+import io.whorl.core.testing.TestWorld;
+import io.whorl.core.testing.WorldNode;
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.Dot;
+import io.whorl.core.version.DotSet;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class FollowerTest extends FollowerFixture {
+    @Test
+    void an_idle_follower_sends_one_query_in_ten_seconds_and_hears_of_a_change_at_once() {
+        start();
+        follow();
+        List<FollowQuery> queries = new ArrayList<>();
+        onQuery = queries::add;
+
+        world.run(60_000);
+        assertThat(queries).hasSizeBetween(5, 7);
+        assertThat(follower.lagNanos()).isZero();
+        b.put(bucket, "k", "v");
+        world.run(10);
+
+        assertThat(map.values).containsEntry("k", "v");
+    }
+
+    @Test
+    void a_key_can_be_read_again_while_a_lost_write_leaves_a_gap_in_the_position() {
+        start();
+        follow();
+        world.loses = RECORDS.or(REPAIR);
+        b.write(bucket, "lost", Mutation.put(WorldNode.bytes("v"), 0), 1);
+        world.run(10);
+        world.loses = REPAIR;
+        b.put(bucket, "key", "v");
+        b.kill();
+        heal();
+
+        assertThat(map.position.dots()).isNotEqualTo(map.position.dots().bases());
+        assertThat(readAgain("key")).contains(List.of("v"));
+        assertThat(readAgain("k")).contains(List.of());
+    }
+
+    @Test
+    void a_key_is_not_read_again_from_a_replica_that_lacks_a_delivered_write() {
+        start();
+        follow();
+        a.put(bucket, "k", "old");
+        world.run(100);
+        world.loses = RECORDS.or(REPAIR);
+        a.write(bucket, "k", Mutation.put(WorldNode.bytes("new"), 0), 1);
+        world.run(100);
+        member = b;
+
+        assertThat(readAgain("k")).contains(List.of("new"));
+        a.kill();
+        assertThat(readAgain("k")).isEmpty();
+    }
+
+    @Test
+    void a_key_is_not_read_again_before_the_position_contains_its_value() {
+        start();
+        follow();
+        FollowQuery query = follower.keyQuery(0, WorldNode.bytes("k"));
+        world.loses = RECORDS.or(REPAIR);
+        b.write(bucket, "k", Mutation.put(WorldNode.bytes("v"), 0), 1);
+        world.run(10);
+        member = b;
+
+        assertThat(follower.stateOf(0, WorldNode.bytes("k"), ask(query))).isEmpty();
+    }
+
+    private Optional<List<String>> readAgain(String key) {
+        byte[] encoded = WorldNode.bytes(key);
+        return follower.stateOf(0, encoded, ask(follower.keyQuery(0, encoded)))
+                .map(state -> state.siblings().stream()
+                        .map(sibling -> new String(sibling.value(), StandardCharsets.UTF_8))
+                        .toList());
+    }
+
+    private FollowResult ask(FollowQuery query) {
+        RecordingCallback<FollowResult> outcome = new RecordingCallback<>();
+        member.node.follow(bucket, 0, query, CoordinatorOptions.of(0, Follower.QUERY_TIMEOUT_NANOS), outcome);
+        world.until(() -> outcome.result != null);
+        return outcome.result;
+    }
+
+    @Test
+    void a_follower_does_not_open_an_idle_replica() {
+        start();
+        world.run(10_000);
+        follow();
+        world.run(15_000);
+
+        assertThat(a.storage.entries(Space.RECORDS)).isEmpty();
+        assertThat(map.position.known()).isTrue();
+        List<FollowQuery> queries = new ArrayList<>();
+        onQuery = queries::add;
+        world.run(15_000);
+        assertThat(queries).isNotEmpty().allMatch(query -> query.source().generation() == FollowSource.IDLE);
+    }
+
+    @Test
+    void another_replica_takes_over_from_its_log_after_twenty_seconds() {
+        start();
+        follow();
+        follower.stop();
+        a.put(bucket, "k", "v");
+        world.run(20_000);
+        a.kill();
+
+        member = b;
+        resume();
+        world.run(100);
+
+        assertThat(map.values).containsEntry("k", "v");
+        assertThat(map.listings).containsExactly(ListingCause.INITIAL);
+    }
+
+    @Test
+    void the_log_is_kept_for_thirty_seconds_while_there_is_a_follower() {
+        start();
+        follow();
+        a.put(bucket, "k", "v");
+
+        world.run(25_000);
+        assertThat(logged(c).size()).isOne();
+        assertThat(c.node.meters().get(Gauge.DOTS_KEPT)).isOne();
+        assertThat(c.node.meters().get(Gauge.DOTS_LOGGED)).isZero();
+        world.run(100_000);
+
+        assertThat(logged(c).size()).isZero();
+    }
+
+    @Test
+    void keep_changes_keeps_the_log_without_a_follower_and_does_not_postpone_expiry() {
+        start(
+                BucketOptions.builder()
+                        .conflicts(Conflicts.LAST_WRITE_WINS)
+                        .keepChanges(Duration.ofMinutes(20))
+                        .build(),
+                config -> config);
+        a.put(bucket, "deleted", "v");
+        follow();
+        follower.stop();
+        a.delete(bucket, "deleted");
+        a.write(
+                bucket,
+                "expiring",
+                Mutation.put(WorldNode.bytes("v"), a.node.clock().upper() + 1_000),
+                0);
+
+        world.run(10 * 60_000);
+        assertThat(b.storage.entries(Space.RECORDS)).isEmpty();
+        resume();
+        world.run(100);
+        assertThat(map.values).isEmpty();
+        assertThat(map.listings).containsExactly(ListingCause.INITIAL);
+        follower.stop();
+        world.run(15 * 60_000);
+
+        assertThat(logged(b).size()).isZero();
+    }
+
+    @Test
+    void kept_dots_go_before_owed_ones_so_that_a_follower_causes_no_stream() {
+        start(BucketOptions.defaults(), config -> config.with(NodeOptions.DOT_LOG_LIMIT, 10L));
+        follow();
+        for (int i = 0; i < 8; i++) {
+            b.put(bucket, "kept" + i, "v");
+        }
+        world.run(5_000);
+        world.isolate(c);
+        for (int i = 0; i < 8; i++) {
+            a.put(bucket, "owed" + i, "v");
+        }
+        world.run(5_000);
+        assertThat(logged(a).size()).isBetween(8L, 10L);
+
+        heal();
+
+        assertThat(world.count(TransferMessage.Stream.class)).isZero();
+        assertThat(c.values(bucket, "owed0", 1)).containsExactly("v");
+    }
+
+    @Test
+    void a_current_follower_takes_a_retirement_without_a_listing() {
+        startWithRetirement();
+        member = b;
+        follow();
+        a.put(bucket, "k", "old");
+        a.kill();
+        a.start();
+
+        awaitRetirement();
+        a.put(bucket, "k", "new");
+        world.run(100);
+
+        assertThat(map.position.dots().retiredThrough()).isEqualTo(retired().latestNumber());
+        assertThat(map.delivered).containsExactly("old", "new");
+        assertThat(map.listings).containsExactly(ListingCause.INITIAL);
+    }
+
+    @Test
+    void a_position_that_is_made_up_ends_in_a_rollback_and_changes_no_seen_set() {
+        start();
+        a.put(bucket, "k", "v");
+        world.run(100);
+        DotSet seen = a.replicas().get(0).seen();
+        DotSet madeUp =
+                DotSet.range(seen.actors().get(0), 1, 1_000_000).add(new Dot(new Actor(7, 0, ActorRole.REPLICA), 3));
+
+        create(ListingContent.ALL).startAt(List.of(new FollowPosition(madeUp, madeUp, true)), retired());
+        world.run(10_000);
+
+        assertThat(map.listings).containsExactly(ListingCause.ROLLBACK);
+        assertThat(map.values).containsEntry("k", "v");
+        assertThat(a.replicas().get(0).seen()).isEqualTo(seen);
+    }
+
+    @Test
+    void await_current_waits_for_a_write_that_the_source_lacks() {
+        start();
+        follow();
+        world.loses = REPAIR.or(RECORDS.and(message -> message.to() == a));
+        b.put(bucket, "k", "v");
+
+        List<String> early = awaitCurrent(2_000);
+        List<String> late = awaitCurrent(60_000);
+        world.run(3_000);
+        assertThat(early).containsExactly("TIMED_OUT");
+        assertThat(late).isEmpty();
+        world.loses = NOTHING;
+        world.until(() -> !late.isEmpty());
+
+        assertThat(late).containsExactly("current with {k=v}");
+    }
+
+    /** Returns the list that receives the outcome. */
+    private List<String> awaitCurrent(long timeoutMillis) {
+        List<String> outcomes = new ArrayList<>();
+        follower.awaitCurrent(timeoutMillis * TestWorld.MILLISECOND, new Callback<>() {
+            @Override
+            public void onSuccess(Void result) {
+                outcomes.add("current with " + map.values);
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                outcomes.add(failure.kind().name());
+            }
+        });
+        return outcomes;
+    }
+
+    @Test
+    void first_use_raises_an_upgraded_cluster_and_switches_the_journal_on() {
+        int[] level = {ClusterLevel.REGISTERS};
+        start(BucketOptions.defaults(), config -> config.with(NodeOptions.LEVEL, level[0]));
+        RecordingCallback<Void> early = new RecordingCallback<>();
+        create(ListingContent.ALL).startFromNow(WorldNode.TIMEOUT, early);
+        world.until(early::isDone);
+        assertThat(early.failure.kind()).isEqualTo(FailureType.CHANGE_REFUSED);
+        level[0] = ClusterLevel.LATEST;
+        for (WorldNode node : List.of(a, b, c)) {
+            node.kill();
+            node.start();
+            world.run(10_000);
+        }
+        assertThat(List.of(a, b, c)).noneMatch(node -> node.storage.journalAllowed);
+
+        follow();
+        world.run(1_000);
+
+        assertThat(c.node.state().orElseThrow().level()).isEqualTo(ClusterLevel.CHANGES);
+        assertThat(List.of(a, b, c)).allMatch(node -> node.storage.journalAllowed);
+    }
+}
