@@ -43,7 +43,7 @@ class ConfigurationTest {
                 .map(Method::getName)
                 .collect(Collectors.toSet());
 
-        assertThat(documentedDefaults("docs/operating/configuration.md", "## Options of a node")
+        assertThat(documentedDefaults("docs/reference/options.md", "## Options of a node")
                         .keySet())
                 .containsExactlyInAnyOrderElementsOf(options);
     }
@@ -65,7 +65,7 @@ class ConfigurationTest {
                 }
             }
         }
-        Map<String, String> documented = documentedDefaults("docs/operating/configuration.md", "## Options of a node");
+        Map<String, String> documented = documentedDefaults("docs/reference/options.md", "## Options of a node");
         documented.values().removeIf(value -> !LITERAL.matcher(value).matches());
 
         assertThat(documented).hasSizeGreaterThan(8);
@@ -74,7 +74,7 @@ class ConfigurationTest {
 
     @Test
     void the_documented_bucket_options_and_defaults_match_the_builder() throws Exception {
-        Map<String, String> documented = documentedDefaults("docs/using/guide.md", "## Buckets");
+        Map<String, String> documented = documentedDefaults("docs/reference/options.md", "## Options of a bucket");
         documented.replaceAll((option, value) -> value.replaceFirst("a majority of N: ", ""));
 
         assertThat(documented).isEqualTo(components(BucketOptions.defaults()));
@@ -85,7 +85,7 @@ class ConfigurationTest {
         AdmissionLimits admission = AdmissionLimits.DEFAULT;
         TransportOptions transport = TransportOptions.defaults();
 
-        assertThat(Repository.read("docs/operating/configuration.md").split("\n## Limits\n")[1])
+        assertThat(Repository.read("docs/reference/options.md").split("\n## Limits\n")[1])
                 .contains(format("| Replicas of a key (N) | %,d |", BucketOptions.MAX_REPLICAS))
                 .contains(format("| Members of a cluster | %,d |", ClusterState.MAX_MEMBERS))
                 .contains(format("| Buckets of a cluster | %,d |", ClusterState.MAX_BUCKETS))

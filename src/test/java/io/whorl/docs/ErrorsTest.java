@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/using/errors.md lists exactly the exceptions of the API, and quotes real messages. */
+/** Checks that docs/reference/messages.md lists exactly the exceptions of the API, and quotes real messages. */
 class ErrorsTest {
     @Test
     void every_exception_is_explained() {
@@ -18,7 +18,7 @@ class ErrorsTest {
                 .filter(name -> !name.equals("WhorlException"))
                 .toList();
         List<String> explained = Pattern.compile("(?m)^\\| `(\\w+Exception)` \\|")
-                .matcher(Repository.read("docs/using/errors.md").split("\n## Programming errors\n")[0])
+                .matcher(Repository.read("docs/reference/messages.md").split("\n## Programming errors\n")[0])
                 .results()
                 .map(match -> match.group(1))
                 .toList();
@@ -31,8 +31,9 @@ class ErrorsTest {
     @Test
     void every_quoted_start_failure_occurs_in_the_sources() {
         String sources = Repository.sentences();
-        List<String> quoted = Repository.read("docs/using/errors.md")
+        List<String> quoted = Repository.read("docs/reference/messages.md")
                 .split("\n## When a start fails\n")[1]
+                .split("\n## ")[0]
                 .lines()
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line -> Pattern.compile("`([^`]+)`")

@@ -18,9 +18,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/operating/monitoring.md lists every metric and event, and names only things that exist. */
+/** Checks that docs/reference/metrics.md lists every metric and event, and names only things that exist. */
 class MonitoringTest {
-    private static final String DOCUMENT = Repository.read("docs/operating/monitoring.md");
+    private static final String DOCUMENT = Repository.read("docs/reference/metrics.md");
 
     private static List<String> undocumented(List<String> names) {
         return names.stream()
@@ -96,7 +96,9 @@ class MonitoringTest {
     @Test
     void quoted_log_messages_exist_in_the_sources() {
         String sources = Repository.sentences();
-        String section = DOCUMENT.split("\n## The log\n")[1].split("\n## ")[0];
+        String section = Repository.read("docs/reference/messages.md")
+                .split("\n## Log messages\n")[1]
+                .split("\n## ")[0];
         List<String> quoted = section.lines()
                 .filter(line -> line.startsWith("| `"))
                 .map(line -> line.split("\\|")[1])

@@ -30,7 +30,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Exposes all metrics of a node as Micrometer meters. For the meter names, see docs/operating/monitoring.md, "Micrometer and
+ * Exposes all metrics of a node as Micrometer meters. For the meter names, see docs/reference/metrics.md, "Names in
  * Prometheus".
  *
  * <pre>{@code

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Checks that docs/operating/command-line.md has every command and every option, and no others. */
+/** Checks that docs/reference/commands.md has every command and every option, and no others. */
 class OptionReferenceTest {
     private static final Pattern FLAG = Pattern.compile("`(--[a-z0-9-]+)");
     private static final Pattern NAME = Pattern.compile("`([a-z][a-z -]*)`");
@@ -29,7 +29,7 @@ class OptionReferenceTest {
 
     @BeforeEach
     void read() throws IOException {
-        page = Files.readString(Path.of("..", "..", "docs", "operating", "command-line.md"));
+        page = Files.readString(Path.of("..", "..", "docs", "reference", "commands.md"));
     }
 
     private static Stream<CommandLine> leaves(CommandLine command) {
@@ -56,7 +56,7 @@ class OptionReferenceTest {
                 .map(OptionReferenceTest::name)
                 .filteredOn(name -> !name.endsWith(" help"))
                 .hasSizeGreaterThan(25)
-                .allSatisfy(name -> assertThat(section("Commands")).containsPattern("\\| `" + name + "[ `]"));
+                .allSatisfy(name -> assertThat(section("All commands")).containsPattern("\\| `" + name + "[ `]"));
     }
 
     @Test
@@ -70,7 +70,7 @@ class OptionReferenceTest {
                 .lines()
                 .filter(line -> line.startsWith("| `"))
                 .forEach(row -> all(FLAG, row.split("\\|")[1]).forEach(flag -> documented.add("serve " + flag)));
-        List<String> connection = all(FLAG, section("Install and connect"));
+        List<String> connection = all(FLAG, section("Connection options"));
         List<String> conventions = all(FLAG, section("Conventions"));
         Set<String> actual = new TreeSet<>();
         for (CommandLine command : commands) {
