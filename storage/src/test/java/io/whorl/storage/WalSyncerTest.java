@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DurableMarker;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
@@ -28,13 +31,32 @@ class WalSyncerTest {
                 directory, RocksOptions.defaults(), RocksMemory.defaults(), db -> logSync.sync(db));
     }
 
+    private interface SyncerScript {
+        void run(OpenDatabase database, WalSyncer wal) throws Exception;
+    }
+
+    private void withSyncer(SyncerScript script) throws Exception {
+        OpenDatabase database = OpenDatabase.open(directory, RocksOptions.defaults(), RocksMemory.defaults());
+        WalSyncer wal = new WalSyncer(database, db -> logSync.sync(db), new DataDirectory(directory).errors());
+        try {
+            script.run(database, wal);
+        } finally {
+            wal.syncs().stop();
+            database.close();
+        }
+    }
+
     private static void put(StorageEngine engine, int key) {
         engine.apply(new WriteBatch().put(Space.META, new byte[] {(byte) key}, new byte[] {1}));
     }
 
     private static void sync(StorageEngine engine) {
+        await(engine::sync);
+    }
+
+    private static void await(Consumer<StorageEngine.SyncCallback> sync) {
         CompletableFuture<Void> synced = new CompletableFuture<>();
-        engine.sync(new StorageEngine.SyncCallback() {
+        sync.accept(new StorageEngine.SyncCallback() {
             @Override
             public void onSuccess() {
                 synced.complete(null);
@@ -71,6 +93,36 @@ class WalSyncerTest {
             sync(engine);
             assertDurableUpTo(engine, covered.get() + 1);
         }
+    }
+
+    @Test
+    void a_loss_of_the_directory_ends_all_syncs_and_writes() throws Exception {
+        withSyncer((database, wal) -> {
+            assertThat(wal.hasFailed()).isFalse();
+
+            database.loss().report(new StorageException(StorageErrorType.IO, "the directory was moved"));
+
+            assertThat(wal.hasFailed()).isTrue();
+            assertThatThrownBy(wal::rejectAfterFailure).hasMessage("the directory was moved");
+            assertThatThrownBy(() -> await(wal.syncs()::add)).hasMessageContaining("the directory was moved");
+        });
+    }
+
+    @Test
+    void the_database_is_not_reopened_after_a_failed_sync() throws Exception {
+        withSyncer((database, wal) -> {
+            AtomicLong reopenings = new AtomicLong();
+            wal.runBetweenSyncs(reopenings::incrementAndGet);
+            logSync = db -> {
+                throw new RocksDBException("the disk is gone");
+            };
+            assertThatThrownBy(() -> await(wal.syncs()::add)).hasMessageContaining("the disk is gone");
+
+            assertThat(wal.hasFailed()).isTrue();
+            assertThatThrownBy(() -> wal.runBetweenSyncs(reopenings::incrementAndGet))
+                    .hasMessageContaining("the disk is gone");
+            assertThat(reopenings).hasValue(1);
+        });
     }
 
     @Test

@@ -134,6 +134,23 @@ class VoterTest {
     }
 
     @Test
+    void a_derived_cluster_keeps_the_promise_and_the_accepted_proposal() {
+        TestStorage storage = new TestStorage();
+        AgreementStore store = new AgreementStore(storage);
+        WriteBatch batch = new WriteBatch();
+        store.replace(batch, state -> OTHER);
+        assertThat(batch.isEmpty()).as("without an acceptor state").isTrue();
+        Optional<Ballot> promise = Optional.of(ballot(3, THREE));
+        store.save(new Acceptor(2, promise, Optional.of(new Acceptance(ballot(2, TWO), SECOND))));
+
+        store.replace(batch, state -> OTHER);
+        storage.apply(batch);
+
+        assertThat(store.loadVoter(ONE, FIRST).acceptor())
+                .isEqualTo(new Acceptor(2, promise, Optional.of(new Acceptance(ballot(2, TWO), OTHER))));
+    }
+
+    @Test
     void does_not_vote_if_the_stored_acceptor_state_is_corrupt() {
         TestStorage storage = new TestStorage();
         AgreementStore store = new AgreementStore(storage);

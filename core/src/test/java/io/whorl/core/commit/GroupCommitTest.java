@@ -62,6 +62,32 @@ class GroupCommitTest {
     }
 
     @Test
+    void staged_state_is_notified_before_and_after_the_batch_is_applied() {
+        storage.onApply = () -> events.add("applying");
+        put(replica, "k", "1");
+        commits.register(new GroupCommit.StagedState() {
+            @Override
+            public void committing() {
+                events.add("committing");
+            }
+
+            @Override
+            public void committed() {
+                events.add("committed");
+            }
+
+            @Override
+            public void undo() {
+                events.add("undone");
+            }
+        });
+
+        run();
+
+        assertThat(events).containsExactly("committing", "applying", "committed", "1");
+    }
+
+    @Test
     void stores_the_changes_that_a_step_stages_in_a_batch_of_its_own() {
         commits.execute(step("own", () -> commits.stage(new WriteBatch().put(Space.HINTS, bytes("k"), bytes("v")))));
         run();

@@ -3,8 +3,10 @@ package io.whorl.core.coordinate.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Envelope;
+import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.OrderMessage.Claim;
 import io.whorl.core.message.OrderMessage.ClaimResponse;
@@ -145,6 +147,61 @@ class RoleClaimsTest extends KeyRaceFixture {
         world.run(1_500);
 
         assertThat(rounds()).isGreaterThan(before);
+    }
+
+    @Test
+    void a_round_that_was_given_up_ignores_a_late_grant() {
+        startEmpty(BucketOptions.builder(), 1);
+        RecordingCallback<WriteResult> update = updateWhileClaiming();
+        Claim outdated = lastClaim();
+        changeSlotsDuringRound();
+
+        deliver(third, new ClaimResponse(outdated.request(), outdated.replica(), true, false, DotSet.empty()));
+
+        assertThat(sentByFirst(Claim.class).filter(outdated::equals)).isEmpty();
+        assertThat(update.isDone()).isFalse();
+    }
+
+    @Test
+    void a_round_that_was_given_up_has_stopped_no_coordinator() {
+        startEmpty(BucketOptions.builder(), 1);
+        updateWhileClaiming();
+        changeSlotsDuringRound();
+        Claim current = lastClaim();
+
+        deliver(third, new ClaimResponse(current.request(), current.replica(), true, true, DotSet.empty()));
+
+        assertThat(lastClaim().request()).isGreaterThan(current.request());
+    }
+
+    /** Begins a move that never ends, and returns when the first node has repeated the claims of its next round. */
+    private void changeSlotsDuringRound() {
+        long before = rounds();
+        world.loses = sent -> sent.is(MoveMessage.class);
+        second.change(new ClusterChange.Leave(second.id()));
+        world.until(() -> rounds() > before);
+        world.sent.clear();
+        world.run(500);
+    }
+
+    @Test
+    void a_restarted_claimant_waits_a_second_for_a_node_that_it_is_still_dialing() {
+        start(BucketOptions.builder());
+        ReadResult seen = read(first, 1);
+        first.kill();
+        world.cut(first, third);
+        first.slowHandshakes = true;
+        first.start();
+        world.until(() -> first.ready);
+        world.sent.clear();
+
+        update("book+pen", seen);
+        world.run(900);
+        assertThat(rounds()).isOne();
+        assertThat(world.sent).noneMatch(KeyRaceFixture::isWrite);
+
+        world.run(600);
+        assertThat(world.sent).anyMatch(KeyRaceFixture::isWrite);
     }
 
     @Test

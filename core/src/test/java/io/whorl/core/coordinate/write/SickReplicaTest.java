@@ -19,6 +19,7 @@ import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
 import io.whorl.core.testing.WorldNode;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
@@ -143,6 +144,33 @@ class SickReplicaTest extends KeyRaceFixture {
         release(List.of(update, third.write(bucket, KEY, Mutation.delete(), 0)));
 
         assertValues();
+    }
+
+    @Test
+    void a_demoted_node_declares_no_vacancy_until_its_acknowledged_update_has_reached_every_replica() {
+        start(BucketOptions.builder());
+        keepWriting(1_000);
+        world.holds = message -> message.from() == first && message.to() == third && isWrite(message);
+        assertThat(await(update("book+pen", read(first, 2))).failure).isNull();
+        int partition = ((ReplicaMessage) world.held.get(0).envelope().message())
+                .replica()
+                .partition();
+        slowDown(message -> message.to() == first || message.from() == first);
+
+        assertThat(vacanciesDeclaredWithin(1_500)).isNotEmpty().noneMatch(vacant -> vacant.get(partition));
+
+        release(List.of());
+        assertThat(vacanciesDeclaredWithin(2_000)).anyMatch(vacant -> vacant.get(partition));
+    }
+
+    private List<BitSet> vacanciesDeclaredWithin(int millis) {
+        world.sent.clear();
+        keepWriting(millis);
+        return world.sent.stream()
+                .filter(message -> message.from() == first && declaresVacancies(message))
+                .map(message ->
+                        LaneProbes.vacanciesIn(message.envelope().message(), 0).partitions())
+                .toList();
     }
 
     private void restartFirst() {
