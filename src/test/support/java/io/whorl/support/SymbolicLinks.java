@@ -14,10 +14,12 @@ public final class SymbolicLinks {
     /** Creates a link and returns it. Skips the test if Windows rejects the link, as it does for an ordinary account. */
     public static Path create(Path link, Path target) throws IOException {
         try {
-            return Files.createSymbolicLink(link, target);
+            Files.createSymbolicLink(link, target);
         } catch (FileSystemException e) {
             Assumptions.assumeFalse(OS.WINDOWS.isCurrentOs(), e::getMessage);
             throw e;
         }
+        Assumptions.assumeTrue(Files.isSymbolicLink(link), "no link was created, although Wine reports success");
+        return link;
     }
 }
