@@ -90,6 +90,14 @@
       <artifactId>protobuf-java</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For TestAuthority. -->
+    <dependency>
+      <groupId>io.whorl</groupId>
+      <artifactId>whorl-transport</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.whorl</groupId>
       <artifactId>whorl-test-support</artifactId>
@@ -129,19 +137,6 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <!-- The transport's TLS fixtures are compiled from source, without that package's tests. -->
-              <compileSourceRoots>
-                <root>${project.basedir}/java</root>
-                <root>${maven.multiModuleProjectDirectory}/transport/src/test/java/io/whorl/transport/tls</root>
-              </compileSourceRoots>
-              <testExcludes>
-                <exclude>*Test.java</exclude>
-              </testExcludes>
-            </configuration>
-          </execution>
           <execution>
             <!-- -Psimulate skips the tests, but needs the scenarios among them. -->
             <id>scenarios</id>
