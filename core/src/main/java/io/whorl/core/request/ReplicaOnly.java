@@ -3,11 +3,11 @@ package io.whorl.core.request;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.coordinate.read.ReadAccess;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.Record;
-import java.util.Optional;
 
 /**
  * Restricts a read to the node's own replica, for a client that gathers the read quorum itself. The node answers only
@@ -21,18 +21,17 @@ public record ReplicaOnly(long epoch, long lineage) {
 
     /** Reads the local replica, on its lane and after the earlier writes. Returns null to decline. */
     ReadResult read(ShardContext shard, RequestParameters params, boolean withValues) {
-        Optional<Replica> replica = shard.replica(params.replicaId());
+        Replica replica = shard.replica(params.replicaId()).orElse(null);
         boolean serves = isCurrent(shard)
                 && params.slots(shard).isReader(shard.self())
-                && !shard.hasStopped(params.replicaId().partition())
-                && replica.isPresent()
-                && (!params.strict() || replica.get().servesStrictReads(params.isLocal()));
+                && ReadAccess.check(shard, params.replicaId(), replica, params.strict(), params.isLocal(), false)
+                        == null;
         if (!serves) {
             return null;
         }
         Record record;
         try {
-            record = replica.get().excerpt(params.key(), withValues).filled();
+            record = replica.excerpt(params.key(), withValues).filled();
         } catch (QuarantinedException e) {
             return null; // the coordinator asks another node, or reports the reason
         }

@@ -3,11 +3,10 @@ package io.whorl.core.shard;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.coordinate.read.ReadAccess;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.PeerRequest;
 import io.whorl.core.message.RejectionReason;
-import io.whorl.core.message.ReplicaMessage;
-import io.whorl.core.message.ScanMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
@@ -90,7 +89,7 @@ final class ReplicaAccess {
      * Runs an action on the requested replica, or rejects the request. A node that cannot serve a request says so; it
      * never reports the key as absent.
      *
-     * @param worstHealth the worst health of the replica that the action tolerates
+     * @param worstHealth the worst health of the replica that the action tolerates; {@code BEHIND} or worse
      * @return false if the request was rejected
      */
     boolean withReplica(Delivery delivery, PeerRequest request, ReplicaHealth worstHealth, ReplicaAction action) {
@@ -99,6 +98,30 @@ final class ReplicaAccess {
             rejectNotReplicaNode(delivery, request);
             return false;
         }
+        RejectionReason unfit = replica.health().compareTo(worstHealth) <= 0 ? null : RejectionReason.IN_DOUBT;
+        return serve(delivery, request, replica, unfit, action);
+    }
+
+    /** Runs a read on a replica that {@link #isReader} has found, if {@link ReadAccess#check} allows it. */
+    void read(
+            Delivery delivery,
+            PeerRequest request,
+            boolean strict,
+            boolean local,
+            boolean despiteStop,
+            ReplicaAction action) {
+        Replica replica = replicas.get(request.replica());
+        RejectionReason reason = ReadAccess.check(shard, request.replica(), replica, strict, local, despiteStop);
+        if (reason == RejectionReason.MOVING) {
+            rejectMoving(delivery, request);
+        } else {
+            serve(delivery, request, replica, reason, action);
+        }
+    }
+
+    /** @param unfit why the replica's health rules out the action; null if it does not */
+    private boolean serve(
+            Delivery delivery, PeerRequest request, Replica replica, RejectionReason unfit, ReplicaAction action) {
         if (replica.fingerprint() != request.fingerprint()) {
             reject(
                     delivery,
@@ -108,20 +131,13 @@ final class ReplicaAccess {
                             + replica.bucket().options() + " on this node, but the request assumes others");
             return false;
         }
+        if (unfit != null) {
+            reject(delivery, request, unfit, replica.unhealthyReason());
+            return false;
+        }
         try {
-            if (replica.health().compareTo(worstHealth) <= 0
-                    || (worstHealth == ReplicaHealth.HEALTHY && replica.servesStrictReads(isLocalRead(request)))) {
-                action.apply(replica);
-                return true;
-            } else if (replica.quarantineReason().isPresent()) {
-                reject(
-                        delivery,
-                        request,
-                        RejectionReason.IN_DOUBT,
-                        replica.quarantineReason().get());
-            } else {
-                reject(delivery, request, RejectionReason.NOT_CAUGHT_UP, replica.unhealthyReason());
-            }
+            action.apply(replica);
+            return true;
         } catch (RuntimeException e) {
             StorageFailure failure = StorageFailure.of(e);
             reject(delivery, request, failure.rejectionReason(), failure.message());
@@ -130,11 +146,6 @@ final class ReplicaAccess {
             }
         }
         return false;
-    }
-
-    private static boolean isLocalRead(PeerRequest request) {
-        return (request instanceof ReplicaMessage.Read read && read.local())
-                || (request instanceof ScanMessage.ScanKeys scan && scan.local());
     }
 
     void rejectNotReplicaNode(Delivery delivery, PeerRequest request) {

@@ -128,13 +128,13 @@ public final class ReplicaService {
             access.rejectStale(delivery, scan);
         } else if (!access.isReader(scan.replica())) {
             access.rejectNotReplicaNode(delivery, scan);
-        } else if (shard.hasStopped(scan.replica().partition()) && !scan.despiteStop()) {
-            access.rejectMoving(delivery, scan);
         } else {
-            access.withReplica(
+            access.read(
                     delivery,
                     scan,
-                    ReplicaHealth.HEALTHY,
+                    true,
+                    scan.local(),
+                    scan.despiteStop(),
                     replica -> shard.respond(delivery, ReplicaScan.execute(replica, scan)));
         }
     }
@@ -178,19 +178,15 @@ public final class ReplicaService {
             access.rejectNotReplicaNode(delivery, read);
         } else if (!access.isReader(read.replica())) {
             hints.read(delivery, read);
-        } else if (shard.hasStopped(read.replica().partition()) && !read.despiteStop()) {
-            access.rejectMoving(delivery, read);
         } else {
-            access.withReplica(
-                    delivery, read, read.strict() ? ReplicaHealth.HEALTHY : ReplicaHealth.BEHIND, replica -> {
-                        RecordExcerpt excerpt = read.presenceOnly()
-                                ? replica.presence(read.key())
-                                : replica.excerpt(read.key(), read.values());
-                        shard.respond(
-                                delivery,
-                                new ReplicaMessage.ReadResponse(
-                                        read.request(), replica.id(), excerpt.record(), excerpt.bases()));
-                    });
+            access.read(delivery, read, read.strict(), read.local(), read.despiteStop(), replica -> {
+                RecordExcerpt excerpt =
+                        read.presenceOnly() ? replica.presence(read.key()) : replica.excerpt(read.key(), read.values());
+                shard.respond(
+                        delivery,
+                        new ReplicaMessage.ReadResponse(
+                                read.request(), replica.id(), excerpt.record(), excerpt.bases()));
+            });
         }
     }
 

@@ -31,14 +31,8 @@ final class CandidateQuorum {
     private final List<CandidatePage> pages = new ArrayList<>(2);
     private int required;
     private int hedges;
-    private RejectionReason lastRejection;
+    private ReadRejections rejections = ReadRejections.NONE;
     private boolean unbuilt;
-
-    /** Whether a node was overloaded, or has rejected the request because its slot is moving. */
-    private boolean rejectedBriefly;
-
-    /** A node whose replica is catching up after a power loss; null if there is none. */
-    private NodeId catchingUp;
 
     CandidateQuorum(ShardContext shard, RequestParameters params) {
         this.shard = shard;
@@ -116,13 +110,10 @@ final class CandidateQuorum {
 
     void onRejected(NodeId node, RejectionReason reason) {
         if (awaited.remove(node)) {
-            lastRejection = reason;
-            switch (reason) {
-                case INDEX_NOT_BUILT -> unbuilt = true;
-                case NOT_CAUGHT_UP -> catchingUp = node;
-                case OVERLOADED, STALE_EPOCH, MOVING -> rejectedBriefly = true;
-                default -> {}
-            }
+            int partition = params.replicaId().partition();
+            rejections =
+                    rejections.with(node, reason, "a replica of partition " + partition + " responded with " + reason);
+            unbuilt |= reason == RejectionReason.INDEX_NOT_BUILT;
         }
     }
 
@@ -144,16 +135,14 @@ final class CandidateQuorum {
 
     /** Returns true if an attempt after this delay may succeed where this one cannot, and there is time for it. */
     boolean isWorthRetrying(long delayNanos) {
-        return unbuilt || rejectedBriefly
+        return unbuilt || rejections.overloaded() || rejections.slotsChanging()
                 ? 2 * delayNanos < params.remainingNanos(shard)
-                : catchingUp != null && CatchUpForecast.isWorthWaiting(shard, params, catchingUp, delayNanos);
+                : rejections.expectsCatchUp(shard, params, delayNanos);
     }
 
     /** Describes the last rejection; empty if there was none. */
     String lastRejection() {
-        return lastRejection == null
-                ? ""
-                : "a replica of partition " + params.replicaId().partition() + " responded with " + lastRejection;
+        return rejections.last();
     }
 
     /** Returns the count that holds for the quorum, or empty if the keys of the replicas have to be compared. */

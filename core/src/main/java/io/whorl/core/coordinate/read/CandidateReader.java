@@ -91,24 +91,19 @@ public final class CandidateReader {
                 || !shard.slots(id, bucket).slots().isReader(shard.self())) {
             return RejectionReason.NOT_A_HOLDER;
         }
-        if (shard.hasStopped(partition) && !scan.despiteStop()) {
-            return RejectionReason.MOVING;
+        Replica replica = shard.isIdle(id) ? null : shard.replica(id).orElse(null);
+        RejectionReason rejection = ReadAccess.check(shard, id, replica, true, scan.local(), scan.despiteStop());
+        if (rejection != null) {
+            return rejection;
         }
-        if (shard.isIdle(id)) {
+        if (replica == null) {
             pages.add(
                     scan.count() == null
                             ? CandidatePage.empty(partition)
                             : CandidatePage.ofCount(partition, new CountReport(DotSet.empty(), 0)));
             return null;
         }
-        Optional<Replica> replica = shard.replica(id);
-        if (replica.isEmpty()) {
-            return RejectionReason.IN_DOUBT;
-        }
-        if (!replica.get().servesStrictReads(scan.local())) {
-            return RejectionReason.NOT_CAUGHT_UP;
-        }
-        return StorageFailure.getUnlessQuarantined(() -> read(replica.get()), StorageFailure::rejectionReason);
+        return StorageFailure.getUnlessQuarantined(() -> read(replica), StorageFailure::rejectionReason);
     }
 
     private RejectionReason read(Replica replica) {

@@ -172,7 +172,7 @@ public final class CandidateScan implements InFlightRequest {
     }
 
     private void scheduleHedge() {
-        timer = new HedgeTimer(
+        timer = new PageHedgeTimer(
                 shard, failoverNanos, () -> undecided.values().stream().flatMap(CandidateQuorum::awaited), isLate -> {
                     undecided.values().stream()
                             .filter(quorum -> quorum.awaited().anyMatch(isLate))

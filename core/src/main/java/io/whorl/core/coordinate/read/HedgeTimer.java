@@ -2,80 +2,101 @@ package io.whorl.core.coordinate.read;
 
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.liveness.PeerMonitor;
-import io.whorl.core.meter.Counter;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
- * Tells a scan when to ask one more node. A page may take long on a healthy node, so a scan is hedged only if a node that it
- * awaits is overdue, or if its response may have been lost.
+ * Tells a get when to ask one more node. A get that takes longer than the usual latency is hedged, up to
+ * {@value #MAX_HEDGES} times in an attempt and within the budget of the {@link PeerMonitor} ("The Tail at Scale", CACM 2013).
+ * A response that is far later than that may have been lost. The get then <em>fails over</em>, whatever the budget.
  */
-final class HedgeTimer implements Lane.Timer {
+final class HedgeTimer implements Lane.Timer, Runnable {
+    private static final int MAX_HEDGES = 2;
 
+    private final QuorumGet<?> get;
     private final ShardContext shard;
-    private final long failoverNanos;
-    private final Supplier<Stream<NodeId>> awaited;
-    private final Consumer<Predicate<NodeId>> hedge;
-    private final List<NodeId> replaced = new ArrayList<>();
-    private final long startedAt;
-    private long failoverAt;
+    private int hedges;
+    private int failovers;
+    private long dueAt;
+
+    /** Null once cancelled. */
     private Lane.Timer timer;
 
-    /**
-     * Starts the timer, which runs until it is cancelled.
-     *
-     * @param failoverNanos see {@link PeerMonitor#failoverNanos}
-     * @param hedge asks one more node wherever a matching node is awaited
-     */
-    HedgeTimer(
-            ShardContext shard,
-            long failoverNanos,
-            Supplier<Stream<NodeId>> awaited,
-            Consumer<Predicate<NodeId>> hedge) {
-        this.shard = shard;
-        this.failoverNanos = failoverNanos;
-        this.awaited = awaited;
-        this.hedge = hedge;
-        this.startedAt = shard.now();
-        this.failoverAt = startedAt + failoverNanos;
-        schedule();
+    HedgeTimer(QuorumGet<?> get) {
+        this.get = get;
+        this.shard = get.shard;
     }
 
-    /** The checks become rarer, so that they do not add to an overload. */
-    private void schedule() {
-        timer = shard.schedule(
-                Math.min(Math.max(1, failoverAt - shard.now()), PeerMonitor.TICK_NANOS + (shard.now() - startedAt) / 2),
-                this::check);
+    /** Starts the timer for an attempt of the get. It runs until it is cancelled. */
+    void start() {
+        hedges = 0;
+        schedule(0);
+    }
+
+    /** Schedules a check after the usual latency of the outstanding nodes, but not before the given time. */
+    private void schedule(long minDelayNanos) {
+        long delay = Math.min(failoverNanos(), Math.max(minDelayNanos, get.usualQuorumLatency()));
+        dueAt = shard.now() + delay;
+        timer = shard.schedule(delay, this);
+    }
+
+    private long failoverNanos() {
+        return PeerMonitor.failoverNanos(get.timeoutNanos());
+    }
+
+    private boolean isPastHalfTime() {
+        return get.params.deadlineNanos() - shard.now() <= get.timeoutNanos() / 2;
+    }
+
+    /**
+     * After a stall of the lane, the timer can overtake responses that are already queued. Late in the read, fallback nodes
+     * would then count in place of replica nodes that have responded, so those responses go first.
+     */
+    @Override
+    public void run() {
+        if (shard.now() - dueAt <= PeerMonitor.TICK_NANOS || !isPastHalfTime()) {
+            check();
+            return;
+        }
+        Lane.Timer fired = timer;
+        shard.execute(() -> {
+            if (timer == fired) {
+                check();
+            }
+        });
     }
 
     private void check() {
-        boolean isFailover = shard.now() - failoverAt >= 0;
-        failoverAt = isFailover ? shard.now() + failoverNanos : failoverAt;
-        schedule();
-        if (isFailover) {
-            hedge.accept(node -> true);
-            return;
+        boolean isFailover = get.elapsedNanos() >= (failovers + 1L) * failoverNanos();
+        failovers += isFailover ? 1 : 0;
+        boolean isHedged = get.onResponsesLate(isFailover, isPastHalfTime());
+        if (timer != null) {
+            schedule(isHedged ? 0 : PeerMonitor.recheckNanos(get.elapsedNanos(), failoverNanos()));
         }
-        PeerMonitor monitor = shard.peers().monitor();
-        Optional<NodeId> overdue = awaited.get()
-                .filter(node -> monitor.isOverdue(node) && !replaced.contains(node))
-                .findFirst();
-        if (overdue.isPresent() && monitor.tryHedge(overdue.get())) {
-            replaced.add(overdue.get());
-            shard.meters().add(Counter.HEDGES);
-            hedge.accept(overdue.get()::equals);
+    }
+
+    /** Takes a hedge from the budget of one of the nodes that the get awaits. Under load this runs often, so it uses no stream. */
+    boolean tryHedge(List<NodeId> nodes) {
+        for (int i = 0; i < nodes.size(); i++) {
+            if (get.awaits(nodes.get(i)) && shard.peers().monitor().tryHedge(nodes.get(i))) {
+                hedges++;
+                return true;
+            }
         }
+        return false;
+    }
+
+    /** Returns true if the get may {@linkplain #tryHedge try} a hedge before it fails over. */
+    boolean allowsHedge() {
+        return hedges < MAX_HEDGES && !shard.requests().isBusy();
     }
 
     @Override
     public void cancel() {
-        timer.cancel();
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
     }
 }

@@ -1,31 +1,19 @@
 package io.whorl.core.coordinate.read;
 
-import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.congestion.Backoff;
-import io.whorl.core.coordinate.HandoverCheck;
-import io.whorl.core.coordinate.InFlightRequest;
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.GeneralFailure;
-import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.ScanMessage;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.ring.RetirementState;
-import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageFailure;
-import io.whorl.core.spi.Transport.SendResult;
-import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
@@ -61,49 +49,28 @@ import java.util.Set;
  * <p>A count first tries to do without the keys: one replica counts, and the others only report their seen-sets
  * ({@link KeyCounts}). If that does not settle the count, it is repeated as an ordinary scan without values.
  *
- * <p>A replica node that rejects the scan, disconnects or is late is replaced by the next one. The scan restarts when
- * the shard learns of an epoch in which the slots have changed, and after a backoff if it lacks a replica that is
- * overloaded or catching up ({@link CatchUpForecast}). A scan does not read hints: writes that a network
- * partition has left on fallback nodes appear once they have been handed off.
+ * <p>A replica node that rejects the scan, disconnects or is late is replaced by the next one. {@link QuorumRead} decides
+ * when the scan restarts. A scan does not read hints: writes that a network partition has left on fallback nodes appear
+ * once they have been handed off.
  */
-public final class QuorumScan implements InFlightRequest {
+public final class QuorumScan extends QuorumRead<QuorumScan.ScanResult> {
     private static final Comparator<byte[]> ASCENDING = Arrays::compareUnsigned;
     private static final Comparator<byte[]> DESCENDING = ASCENDING.reversed();
 
-    private final ShardContext shard;
-    private final RequestParameters params;
     private final ScanRange range;
-    private final Callback<ScanResult> callback;
-    private final ScanAttempt attempt;
-    private final RequestCompletion<ScanResult> completion;
-    private final RetirementState retirementsAtStart;
+    private final ScanMode mode;
+    private final long failoverNanos;
     private final Map<NodeId, ScanMessage.ScanResponse> responses = new LinkedHashMap<>();
     private final Set<NodeId> asked = new LinkedHashSet<>();
     private final Deque<NodeId> candidates = new ArrayDeque<>();
-    private long slotsEpoch;
     private int required;
-    private long number;
-    private long failoverNanos;
     /** The number of nodes that were asked for only their seen-sets. */
     private int seenSetRequests;
 
     private NodeId valueSource;
-    private boolean awaitsEpoch;
-    /** Whether a node, or the connection to it, was overloaded. */
-    private boolean overloaded;
-    /** A node whose replica is catching up after a power loss; null if there is none. */
-    private NodeId catchingUp;
 
-    /** Null unless a replica has rejected a local scan because it has stopped serving reads. */
-    private HandoverCheck handover;
-
-    private boolean backingOff;
-    private long backoffNanos;
-    private Lane.Timer timer;
-    private String lastRejection = "";
-
-    /** What the replicas are asked for. If an attempt lacks something, the scan is repeated with the next one. */
-    private enum ScanAttempt {
+    /** What the replicas are asked for. If the responses lack something, the scan is repeated in the next mode. */
+    private enum ScanMode {
         /** A count from one replica, and seen-sets from all. */
         COUNT,
         /** Dots and contexts from all replicas, and the values, if any are needed, from one. */
@@ -209,56 +176,51 @@ public final class QuorumScan implements InFlightRequest {
             RequestParameters params,
             ScanRange range,
             Callback<ScanResult> callback,
-            ScanAttempt attempt) {
-        this.shard = shard;
-        this.params = params;
+            ScanMode mode) {
+        super(shard, params, callback);
         this.range = range;
-        this.callback = callback;
-        this.attempt = attempt;
-        this.completion = new RequestCompletion<>(shard, callback);
-        this.retirementsAtStart = shard.state().retirement();
+        this.mode = mode;
+        this.failoverNanos = PeerMonitor.failoverNanos(params.remainingNanos(shard));
     }
 
     /** Coordinates a scan. */
     public static void begin(
             ShardContext shard, RequestParameters params, ScanRange range, Callback<ScanResult> callback) {
-        new QuorumScan(shard, params, range, callback, range.count() ? ScanAttempt.COUNT : ScanAttempt.DIGESTS).run();
+        new QuorumScan(shard, params, range, callback, range.count() ? ScanMode.COUNT : ScanMode.DIGESTS).run();
     }
 
     private void run() {
-        plan();
-        if (candidates.size() < required) {
-            callback.onFailure(RequestFailures.namingQuarantine(
-                    shard,
-                    params,
-                    RequestFailures.partitionUnavailable(params, required, candidates.size(), "the scan")));
-            return;
+        if (tryStart("the scan")) {
+            askInitialNodes();
         }
-        if (params.isExpired(shard)) {
-            callback.onFailure(RequestFailures.timedOut(0, required, "the scan"));
-            return;
-        }
-        failoverNanos = PeerMonitor.failoverNanos(params.remainingNanos(shard));
-        number = completion.register(this, params.deadlineNanos(), this::onDeadline);
-        askInitialNodes();
     }
 
-    private void plan() {
-        slotsEpoch = params.slotsEpoch(shard.state());
+    @Override
+    protected int required() {
+        return required;
+    }
+
+    @Override
+    protected int responded() {
+        return responses.size();
+    }
+
+    @Override
+    protected Failure plan() {
         required = params.scanQuorum(shard);
         responses.clear();
         asked.clear();
         candidates.clear();
         valueSource = null;
         seenSetRequests = 0;
-        awaitsEpoch = false;
-        overloaded = false;
-        catchingUp = null;
-        backingOff = false;
         candidates.addAll(shard.readersByHealth(params));
+        return candidates.size() < required
+                ? RequestFailures.partitionUnavailable(params, required, candidates.size(), "the scan")
+                : null;
     }
 
-    private void askInitialNodes() {
+    @Override
+    protected void askInitialNodes() {
         for (int i = 0; i < required; i++) {
             askNext();
         }
@@ -271,10 +233,10 @@ public final class QuorumScan implements InFlightRequest {
         if (next == null) {
             return false;
         }
-        boolean values = range.values() && (attempt == ScanAttempt.ALL_VALUES || valueSource == null);
+        boolean values = range.values() && (mode == ScanMode.ALL_VALUES || valueSource == null);
         // The last node of the quorum counts, because it reads latest and so has most likely seen what the others have.
         // Any further node counts too, because it may stand in for that one.
-        boolean seenSetOnly = attempt == ScanAttempt.COUNT && seenSetRequests < required - 1;
+        boolean seenSetOnly = mode == ScanMode.COUNT && seenSetRequests < required - 1;
         ScanMessage.ScanKeys scan = new ScanMessage.ScanKeys(
                 number,
                 params.replicaId(),
@@ -287,10 +249,10 @@ public final class QuorumScan implements InFlightRequest {
                 range.keys(),
                 !range.values(),
                 range.descending(),
-                attempt == ScanAttempt.COUNT
+                mode == ScanMode.COUNT
                         ? new ScanMessage.CountQuery(!seenSetOnly, shard.clock().lower())
                         : null,
-                HandoverCheck.isConfirmed(handover),
+                isHandoverConfirmed(),
                 params.isLocal(),
                 range.maxValueBytes());
         if (!(next.equals(shard.self()) ? scanLocally(scan) : send(next, scan))) {
@@ -302,31 +264,12 @@ public final class QuorumScan implements InFlightRequest {
         return true;
     }
 
-    private boolean send(NodeId node, ScanMessage.ScanKeys scan) {
-        SendResult result = shard.send(node, scan);
-        overloaded |= result == SendResult.FULL;
-        return result == SendResult.SENT;
-    }
-
     private boolean scanLocally(ScanMessage.ScanKeys scan) {
-        Optional<Replica> localReplica = shard.replica(params.replicaId());
-        if (shard.hasStopped(params.replicaId().partition()) && !scan.despiteStop()) {
-            lastRejection = "this node's slot is about to move";
-            onStopped();
-            return false;
-        }
-        if (localReplica.isEmpty()) {
-            lastRejection = "this node's replica is not complete";
-            return false;
-        }
-        if (!localReplica.get().servesStrictReads(params.isLocal())) {
-            lastRejection = localReplica.get().unhealthyReason();
-            catchingUp = shard.self();
-            return false;
-        }
-        return StorageFailure.runUnlessQuarantined(
-                () -> addResponse(shard.self(), ReplicaScan.execute(localReplica.get(), scan)),
-                failure -> lastRejection = failure.message());
+        Replica replica = shard.replica(params.replicaId()).orElse(null);
+        return checkLocally(replica, true) == null
+                && StorageFailure.runUnlessQuarantined(
+                        () -> addResponse(shard.self(), ReplicaScan.execute(replica, scan)),
+                        failure -> recordRejection(shard.self(), failure.rejectionReason(), failure.message()));
     }
 
     private void addResponse(NodeId from, ScanMessage.ScanResponse page) {
@@ -335,7 +278,7 @@ public final class QuorumScan implements InFlightRequest {
     }
 
     private void scheduleHedge() {
-        timer = new HedgeTimer(shard, failoverNanos, () -> asked.stream().filter(this::awaits), isLate -> {
+        timer = new PageHedgeTimer(shard, failoverNanos, () -> asked.stream().filter(this::awaits), isLate -> {
             askNext();
             decide();
         });
@@ -349,21 +292,10 @@ public final class QuorumScan implements InFlightRequest {
         if (response instanceof ScanMessage.ScanResponse page) {
             addResponse(from, page);
         } else if (response instanceof ReplicaMessage.RequestRejected rejection) {
-            lastRejection = "node " + from + " responded with " + rejection.reason() + " (" + rejection.detail() + ")";
-            awaitsEpoch |= rejection.reason() == RejectionReason.STALE_EPOCH;
-            if (rejection.reason() == RejectionReason.MOVING) {
-                onStopped();
-            }
-            overloaded |= rejection.reason() == RejectionReason.OVERLOADED;
-            catchingUp = rejection.reason() == RejectionReason.NOT_CAUGHT_UP ? from : catchingUp;
+            recordRejection(from, rejection);
             replace(from);
         }
         decide();
-    }
-
-    private void onStopped() {
-        awaitsEpoch = true;
-        handover = HandoverCheck.forRead(shard, params, handover, this::restart);
     }
 
     private void replace(NodeId node) {
@@ -387,56 +319,25 @@ public final class QuorumScan implements InFlightRequest {
         return asked.contains(node) && !responses.containsKey(node);
     }
 
-    @Override
-    public void onStateChanged(ClusterState state) {
-        if (!completion.isDeregistered()) {
-            params.onStateChanged(state, slotsEpoch, this::fail, this::restart);
-        }
-    }
-
-    private void restart() {
-        timer.cancel();
-        number = completion.reregister(this);
-        plan();
-        if (candidates.size() < required) {
-            fail(RequestFailures.namingQuarantine(
-                    shard,
-                    params,
-                    RequestFailures.partitionUnavailable(params, required, candidates.size(), "the scan")));
-        } else {
-            askInitialNodes();
-        }
-    }
-
     private void decide() {
         if (completion.isDeregistered()) {
             return;
         }
         if (responses.size() >= required) {
             deregister();
-            if (shard.state().retirement().retired().latestNumber()
-                    != retirementsAtStart.retired().latestNumber()) {
-                // Responses from before and after an actor retirement cannot be merged.
+            if (spansRetirement()) {
                 begin(shard, params, range, callback);
-            } else if (attempt == ScanAttempt.COUNT) {
+            } else if (mode == ScanMode.COUNT) {
                 finishCount();
             } else {
                 merge();
             }
-        } else if (asked.size() < required && candidates.isEmpty() && !awaitsEpoch && !backingOff) {
-            backOffOrFail();
-        }
-    }
-
-    private void backOffOrFail() {
-        backoffNanos = Backoff.OVERLOAD.nextDelay(backoffNanos);
-        if (overloaded
-                || (catchingUp != null && CatchUpForecast.isWorthWaiting(shard, params, catchingUp, backoffNanos))) {
-            backingOff = true;
-            timer.cancel();
-            timer = shard.schedule(backoffNanos, this::restart);
-        } else {
-            fail(RequestFailures.rejected(required, "the scan", required - asked.size(), lastRejection));
+        } else if (asked.size() < required && candidates.isEmpty() && phase() == ReadPhase.ASKING) {
+            if (isShortageTemporary()) {
+                backOff();
+            } else {
+                fail(RequestFailures.rejected(required, "the scan", required - asked.size(), lastRejection()));
+            }
         }
     }
 
@@ -447,7 +348,7 @@ public final class QuorumScan implements InFlightRequest {
             completion.succeed(ScanResult.ofCount(
                     counting.get().count().keys(), counting.get().upTo()));
         } else {
-            new QuorumScan(shard, params, range, callback, ScanAttempt.DIGESTS).run();
+            new QuorumScan(shard, params, range, callback, ScanMode.DIGESTS).run();
         }
     }
 
@@ -463,15 +364,14 @@ public final class QuorumScan implements InFlightRequest {
             for (ResponseCursor cursor : cursors) {
                 merged = merged.join(cursor.take(key));
             }
-            ReadResult result = ReadResult.of(merged, params.bucket().options(), shard.clock()::lower);
-            shard.timestamps().onReturned(result, shard.lane().wallMillis());
+            ReadResult result = resultOf(merged);
             valuesMissing |= range.values()
                     && !merged.isComplete()
                     && result.siblings().stream().anyMatch(Sibling::isWithheld);
             entries.add(new ScannedKey(key, result));
         }
         if (valuesMissing) {
-            new QuorumScan(shard, params, range, callback, ScanAttempt.ALL_VALUES).run();
+            new QuorumScan(shard, params, range, callback, ScanMode.ALL_VALUES).run();
         } else {
             ScanResult page = new ScanResult(entries, bases(), end, 0);
             completion.succeed(range.count() ? ScanResult.ofCount(page.keysWithValue(), end) : page);
@@ -555,25 +455,8 @@ public final class QuorumScan implements InFlightRequest {
         return known;
     }
 
-    private void deregister() {
-        completion.deregister();
-        HandoverCheck.cancel(handover);
-        if (timer != null) {
-            timer.cancel();
-        }
-    }
-
     @Override
-    public void abort(FailureType kind, String detail) {
-        fail(new GeneralFailure(kind, Outcome.NOT_APPLIED, responses.size(), required, detail));
-    }
-
-    private void onDeadline() {
+    public void onDeadline() {
         fail(RequestFailures.timedOut(responses.size(), required, "the scan"));
-    }
-
-    private void fail(Failure failure) {
-        deregister();
-        completion.fail(failure);
     }
 }
