@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests that the traffic with which a replica catches up is proportional to the number of writes that it missed. The
  * system properties {@code whorl.test.keys} and {@code whorl.test.missed} set the numbers of keys and missed writes.
- * The measurements are in docs/performance.md.
+ * The measurements are in benchmarks/README.md.
  */
 @Tag("slow")
 class MissedWritesTest {

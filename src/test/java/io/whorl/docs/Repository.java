@@ -36,9 +36,13 @@ public final class Repository {
         return ROOT.relativize(file).toString().replace('\\', '/');
     }
 
-    /** Returns the Markdown files in the root directory and below {@code docs}. */
+    /** Returns the Markdown files in the root directory, in {@code benchmarks} and below {@code docs}. */
     static List<Path> documents() {
-        return Stream.concat(files(ROOT, 1, ".md"), files(ROOT.resolve("docs"), 9, ".md"))
+        return Stream.of(
+                        files(ROOT, 1, ".md"),
+                        files(ROOT.resolve("benchmarks"), 1, ".md"),
+                        files(ROOT.resolve("docs"), 9, ".md"))
+                .flatMap(files -> files)
                 .toList();
     }
 

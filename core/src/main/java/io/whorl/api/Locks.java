@@ -16,9 +16,10 @@ import java.util.Optional;
  * threads of each of them. A waiter that has died delays the next caller once, normally by less than a second.
  *
  * <p>Keep locks in a bucket of their own. If a key holds an ordinary register, every method throws
- * {@link BucketMismatchException} and leaves the register unchanged. So does a transaction, an update or a map of
- * {@link Registers} that would change a lock. {@link Registers#replace} and {@link Registers#remove} do not check the
- * value: given the version of a lock, they take it from its owner without notice.
+ * {@link BucketMismatchException} and leaves the register unchanged. So does a transaction, or a call of
+ * {@link Registers} or its map, that would change a lock. That includes {@link Registers#replace} and
+ * {@link Registers#remove} with the lock's version, unless the call involves a node or client of an older version
+ * that lacks this check; see docs/operating/upgrading.md.
  */
 public interface Locks {
 

@@ -55,7 +55,7 @@ public final class CountsSuite {
             violations.forEach(System.err::println);
             System.exit(violations.isEmpty() ? 0 : 1);
         } else if (options.write()) {
-            new MarkedPage(options.docs().resolve("performance.md"), "counts").write(table);
+            new MarkedPage(options.docs().resolveSibling("benchmarks/README.md"), "counts").write(table);
         }
     }
 

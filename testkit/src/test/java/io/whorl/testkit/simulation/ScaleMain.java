@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.function.Function;
 
 /**
- * Prints the tables of {@code docs/performance.md}, "Large clusters". The arguments are the table's name, followed by
+ * Prints the tables of {@code benchmarks/README.md}, "Large clusters". The arguments are the table's name, followed by
  * the cluster sizes.
  */
 final class ScaleMain {

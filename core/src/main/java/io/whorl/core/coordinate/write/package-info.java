@@ -30,7 +30,7 @@
  * <ul>
  *   <li>Read repair, anti-entropy or the context of another write can overtake the coordinator's message. The replica
  *       then looks up its earlier record in {@code RecentMerges}, which is part of the replica's state. That memory is
- *       bounded and does not survive a restart; docs/using/guarantees.md, "What a write replaces", states the resulting limit.
+ *       bounded and does not survive a restart; docs/internals/replication.md, "Known limitation", states the resulting limit.
  *   <li>The coordinator can send its message again, and the response to the repeat can overtake the first response.
  *       {@link io.whorl.core.coordinate.write.ConflictReportCache} makes both carry the same report.
  * </ul>

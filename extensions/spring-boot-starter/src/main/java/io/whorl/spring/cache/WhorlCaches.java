@@ -34,8 +34,45 @@ import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 
 /**
  * A cache manager that stores each cache in its own bucket. By default, the last write wins, entries expire, and the
- * oldest entries are evicted from a full cache. A
- * bucket is created when its cache is first used, or at startup if the properties name it. Thread-safe.
+ * oldest entries are evicted from a full cache. A bucket is created when its cache is first used, or at startup if the
+ * properties name it. Thread-safe.
+ *
+ * <p>Without {@code spring.cache.cache-names}, {@link #getCacheNames} lists the caches of the whole cluster, so
+ * {@code DELETE /actuator/caches} clears all of them.
+ *
+ * <h2>Keys</h2>
+ *
+ * <p>Whorl cannot call {@code equals} on an object in another JVM. Instead, it compares:
+ * <ul>
+ * <li>strings, numbers, enums, dates and other JDK value types by type and value, so {@code 42}, {@code 42L} and
+ *     {@code "42"} are three keys;
+ * <li>arrays, collections, maps, {@code Optional} and records by their elements or components;
+ * <li>another class with its own {@code toString} or {@code equals} by its fields;
+ * <li>a singleton without fields, such as {@code Limit.unlimited()}, by its class.
+ * </ul>
+ *
+ * <p>A call with any other key throws {@link IllegalArgumentException}; set a {@code key} in the annotation. For a class
+ * with its own {@code toString}, that string selects the entry, and the fields decide whether the entry is a hit. Two
+ * unequal keys with the same string never get each other's result, but they overwrite and evict each other's entry.
+ *
+ * <h2>Threads</h2>
+ *
+ * <p>{@code put}, {@code evict} and {@code clear} return when the cluster has stored the change. On an event loop of
+ * Reactor, Netty or Undertow, they return immediately instead. This instance then sees the change at once and the others
+ * a moment later, and a failure is only logged. {@code get} and {@code putIfAbsent} always block, and so does a cached
+ * method that returns a plain value.
+ *
+ * <p>With {@code sync = true}, the callers on one instance share a load, also that of a {@code CompletableFuture},
+ * {@code Mono} or {@code Flux}. The loading method may call another method with the same cache and key on its own
+ * thread. On another thread, that inner call waits for the outer method. If both methods return plain values and the
+ * outer one waits for that thread, they deadlock. If a future or a reactive type is involved, no caller waits more than
+ * 10 seconds for a shared load; it then runs the method itself.
+ *
+ * <h2>Network partitions</h2>
+ *
+ * <p>A side does not see the other side's puts and evictions. When the network returns, the later write of each key
+ * wins. {@code clear} needs a replica node of every partition of the ring, so it usually fails on the smaller side. It
+ * misses entries that only the other side has.
  */
 public final class WhorlCaches implements CacheManager, DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(WhorlCaches.class);

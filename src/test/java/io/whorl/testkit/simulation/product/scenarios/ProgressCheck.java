@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Checks that calls succeed in time while one node is sick. On virtual time every call has to, and not only 99 % of them.
- * The limits and their exceptions are those of docs/using/guarantees.md, "While one node is sick".
+ * The limits and their exceptions are those of docs/internals/sick-nodes.md, "Limits on latency".
  */
 final class ProgressCheck {
 
