@@ -1,6 +1,7 @@
 package io.whorl.core.coordinate;
 
 import io.whorl.core.congestion.Backoff;
+import io.whorl.core.coordinate.PeerHealth.Stake;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.OrderMessage.Claim;
 import io.whorl.core.message.OrderMessage.ClaimResponse;
@@ -101,11 +102,12 @@ final class ClaimRound implements InFlightRequest {
 
     /** Sends the claim if it is due. Returns false if the round does not wait for the peer any longer. */
     private boolean ask(NodeId node, AwaitedPeer peer) {
-        PeerHealth peers = shard.peers();
+        PeerNetwork peers = shard.peers();
         if (!peers.isConnected(node)) {
             // A node that has begun to close has completed its updates, but perhaps after the other grants.
             isValid &= !peer.wasAsked;
-            return peers.mayBeServing(node) && waitedNanos < PeerHealth.MAX_ARRIVAL_NANOS + peers.roundTripNanos(node);
+            return !peers.mayPassOver(node, Stake.ORDER)
+                    && waitedNanos < PeerHealth.MAX_ARRIVAL_NANOS + peers.roundTripNanos(node);
         }
         if (!peers.supportsWriteOrder(node)) {
             return false;
@@ -116,7 +118,7 @@ final class ClaimRound implements InFlightRequest {
             peer.wasAsked = true;
             peer.sendAt = waitedNanos + RESEND_NANOS + peers.roundTripNanos(node);
         }
-        boolean passesOver = !peers.mayBeServing(node);
+        boolean passesOver = peers.mayPassOver(node, Stake.ORDER);
         hasPassedOver |= passesOver;
         return !passesOver;
     }

@@ -2,6 +2,7 @@ package io.whorl.core.coordinate;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.PeerHealth.Fitness;
 import io.whorl.core.coordinate.Vacancies.VacancyNotice;
 import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
@@ -153,11 +154,11 @@ public final class CoordinatorRoles {
 
     /** Gives up the roles that another node is fit to take, because this node is demoted. */
     public void vacate() {
-        PeerHealth peers = shard.peers();
+        PeerNetwork peers = shard.peers();
         roles.forEach((scope, role) -> {
             if (!scope.local()
                     && scope.peers(shard).stream()
-                            .anyMatch(peer -> shard.isReachable(peer) && !peers.isUnfitToLead(peer))) {
+                            .anyMatch(peer -> shard.isReachable(peer) && peers.fitness(peer) == Fitness.FIT)) {
                 role.vacate();
             }
         });
@@ -228,7 +229,7 @@ public final class CoordinatorRoles {
     public boolean mayBeWith(NodeId peer, RequestParameters params, long beganAt) {
         List<NodeId> candidates = params.keySlots(shard).updateCoordinators();
         CoordinatorRole role = roles.isEmpty() ? null : roles.get(OrderScope.of(params));
-        boolean isLikely = (isFirstServing(peer, candidates) && (role != null || mayLeadUnannounced(peer)))
+        boolean isLikely = (shard.peers().mayLead(peer, candidates) && (role != null || mayLeadUnannounced(peer)))
                 || (role != null && role.mayBeWith(peer))
                 || hasRecentArrival(params, candidates);
         return (isLikely && !isVacant(peer, params, beganAt)) || hasRecentMove(params);
@@ -263,18 +264,6 @@ public final class CoordinatorRoles {
         return !shard.peers().supportsWriteOrder(peer)
                 || !shard.state().zoneOf(peer).isEmpty()
                 || !shard.zone().isEmpty();
-    }
-
-    /** Both a demoted node and the one that takes its place count as first. */
-    private boolean isFirstServing(NodeId peer, List<NodeId> candidates) {
-        for (int i = 0; i < candidates.size(); i++) {
-            NodeId node = candidates.get(i);
-            boolean isServing = node.equals(shard.self()) || shard.peers().mayBeServing(node);
-            if (isServing && (node.equals(peer) || !shard.peers().isDemoted(node))) {
-                return node.equals(peer);
-            }
-        }
-        return false;
     }
 
     private boolean hasRecentArrival(RequestParameters params, List<NodeId> candidates) {

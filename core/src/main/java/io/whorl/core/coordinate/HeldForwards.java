@@ -2,6 +2,7 @@ package io.whorl.core.coordinate;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.PeerHealth.Stake;
 import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
@@ -15,7 +16,7 @@ import java.util.TreeMap;
  * they began to wait. Confined to the lane.
  *
  * <p>A forward that gets no response cannot be retried, so a forward into a network partition is a failed write. A write
- * therefore waits if its peer is {@linkplain PeerHealth#isUncertain uncertain}, which no peer of a busy, healthy cluster is.
+ * therefore waits if its peer is {@linkplain Stake#MESSAGE overdue, suspected or quiet}, which no peer of a busy, healthy cluster is.
  */
 public final class HeldForwards {
     /**
@@ -64,7 +65,7 @@ public final class HeldForwards {
         if (bugs.has(PlantedBug.FORWARDED_UNCHECKED)) {
             return false;
         }
-        return shard.peers().isUncertain(peer)
+        return shard.peers().mayPassOver(peer, Stake.MESSAGE)
                 && MIN_ROUND_TRIPS * shard.peers().roundTripNanos(peer) < params.remainingNanos(shard);
     }
 

@@ -1,129 +1,122 @@
 package io.whorl.core.coordinate;
 
 import io.whorl.core.liveness.PeerMonitor;
-import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
- * What coordinators know about the other nodes. It combines the node's connections, its failure detector and its
- * {@link PeerMonitor}, and has no state of its own.
+ * Answers the four questions that a coordinator has about other nodes. The answers combine the node's connections, its
+ * failure detector and its {@link PeerMonitor}. Thread-safe. See docs/internals/sick-nodes.md.
  */
-public final class PeerHealth {
+public interface PeerHealth {
     /** How long a request waits for a peer that {@linkplain #isArriving may be about to connect}. */
-    public static final long MAX_ARRIVAL_NANOS = 1_000_000_000L;
+    long MAX_ARRIVAL_NANOS = 1_000_000_000L;
 
-    /** A peer that has sent nothing for this long is quiet. */
-    private static final long QUIET_NANOS = 1_500_000_000L;
+    // ---- Can I send?
 
-    private final PeerNetwork network;
-    private final PeerMonitor monitor;
+    /** Returns true if the node is connected, not shutting down, and not marked dead. Always true for this node. */
+    boolean isReachable(NodeId node);
 
-    public PeerHealth(PeerNetwork network) {
-        this.network = network;
-        this.monitor = network.monitor();
-    }
-
-    public PeerMonitor monitor() {
-        return monitor;
-    }
-
-    /** Has the failure detector probe a peer that has let a request time out. */
-    public void onTimeout(NodeId peer) {
-        network.probe(peer);
-    }
-
-    /** Returns true if the peer is suspected or silent. */
-    public boolean isUnresponsive(NodeId peer) {
-        return monitor.isSilent(peer) || network.isSuspected(peer);
-    }
-
-    /** Returns true if the next replica node should coordinate updates, or write registers, in place of the peer. */
-    public boolean isUnfitToLead(NodeId peer) {
-        return isStalling(peer) || isDemoted(peer);
-    }
-
-    /** Returns true if the peer is suspected, or is or was just silent. */
-    public boolean isStalling(NodeId peer) {
-        return monitor.isStalling(peer) || network.isSuspected(peer);
-    }
-
-    /** See {@link PeerNetwork#isDemoted}. */
-    public boolean isDemoted(NodeId node) {
-        return network.isDemoted(node);
-    }
+    /** Returns true if the node is connected and not shutting down. It may be marked dead. */
+    boolean isConnected(NodeId node);
 
     /**
-     * Returns true if the peer has stopped responding, or is suspected or quiet, so that it may be paused or on the other side of a network partition.
+     * Returns true if the node is not reachable, but may be running: this node is still making its first connections, or the
+     * node has just connected and is still marked dead.
      */
-    public boolean isUncertain(NodeId peer) {
-        return monitor.silenceNanos(peer) > 0 || network.isSuspected(peer) || network.isQuiet(peer, QUIET_NANOS);
-    }
-
-    /** Returns true if the peer is both unresponsive and quiet. */
-    public boolean isProbablyUnreachable(NodeId peer) {
-        return isUnresponsive(peer) && network.isQuiet(peer, QUIET_NANOS);
-    }
+    boolean isArriving(NodeId node);
 
     /**
-     * Returns false if the peer is closing, disconnected, dead or presumed down. A suspicion does not count, because a pause
-     * causes one too. A node that has just restarted serves requests while it is still marked dead.
+     * Returns true if the node is reachable, or may be starting together with this node: this node has just started,
+     * has not been connected to it yet, and has not marked it dead.
      */
-    public boolean mayBeServing(NodeId peer) {
-        return !monitor.isPresumedDown(peer) && (network.isReachable(peer) || network.isArriving(peer));
-    }
+    boolean isExpected(NodeId node);
 
-    /** See {@link PeerNetwork#isConnected}. */
-    public boolean isConnected(NodeId peer) {
-        return network.isConnected(peer);
-    }
+    // ---- In which order do I ask?
 
-    /** See {@link PeerNetwork#isArriving}. */
-    public boolean isArriving(NodeId peer) {
-        return network.isArriving(peer);
-    }
+    /** Returns the monitor, which {@linkplain PeerMonitor#sort sorts} nodes by their delay, and decides when to hedge. */
+    PeerMonitor monitor();
 
-    /** See {@link PeerNetwork#handshakeEpoch}. */
-    long handshakeEpoch(NodeId peer) {
-        return network.handshakeEpoch(peer);
-    }
+    /** Returns the round-trip time of the last probe that the node answered, or 0 if it has answered none. */
+    long roundTripNanos(NodeId node);
 
-    /** Returns true if the peer understands claims, and the reports of {@link UpdateFences}. */
-    public boolean supportsWriteOrder(NodeId peer) {
-        return network.supportsLevel(peer, ClusterLevel.WRITE_ORDER);
-    }
+    /** Returns the round-trip time to a member in a distant zone, such as another region, and 0 for any other node. */
+    long distanceNanos(NodeId node);
 
-    /** See {@link PeerNetwork#isExpected}. */
-    public boolean isExpected(NodeId peer) {
-        return network.isExpected(peer);
-    }
-
-    /** Returns the round-trip time of the last probe that the peer answered, or 0 if it has answered none. */
-    public long roundTripNanos(NodeId peer) {
-        return network.roundTripNanos(peer);
-    }
-
-    /** See {@link PeerNetwork#distanceNanos}. */
-    public long distanceNanos(NodeId peer) {
-        return network.distanceNanos(peer);
-    }
+    /** Returns true if {@link #distanceNanos} is positive for any member. */
+    boolean hasDistantPeers();
 
     /** Returns true if the peer is in another zone, and that zone is farther away than an availability zone would be. */
-    public boolean isDistant(NodeId peer) {
-        return network.distanceNanos(peer) > 0;
+    default boolean isDistant(NodeId peer) {
+        return distanceNanos(peer) > 0;
     }
 
-    /** Returns true if any member is {@linkplain #isDistant distant}. */
-    public boolean hasDistantPeers() {
-        return network.hasDistantPeers();
+    // ---- Who leads?
+
+    /** How well a node can coordinate updates and write registers, best first. All nodes soon agree on it. */
+    enum Fitness {
+        FIT,
+        DEMOTED,
+        /** The node is suspected, or is or was just silent. */
+        STALLING
     }
 
-    /** Returns true if this node may send the peer a {@link io.whorl.core.message.CrossZoneMessage}. */
-    public boolean supportsCrossZoneWrites(NodeId peer) {
-        return network.supportsLevel(peer, ClusterLevel.CROSS_ZONE_WRITES);
+    Fitness fitness(NodeId node);
+
+    /** Returns true if the node, which may be this one, has announced that it is too slow to lead updates and registers. */
+    boolean isDemoted(NodeId node);
+
+    /** Returns the fittest of the reachable candidates, in their given order. The first one leads. */
+    default List<NodeId> leaders(List<NodeId> candidates) {
+        List<NodeId> leaders = new ArrayList<>(candidates.size());
+        Fitness best = Fitness.STALLING;
+        for (NodeId node : candidates) {
+            Fitness fitness = fitness(node);
+            if (isReachable(node) && fitness.compareTo(best) <= 0) {
+                if (fitness != best) {
+                    leaders.clear();
+                    best = fitness;
+                }
+                leaders.add(node);
+            }
+        }
+        return leaders;
     }
 
-    /** Returns the incarnation of this node. */
-    public long ownIncarnation() {
-        return network.ownIncarnation();
+    /**
+     * Returns true if the peer may still act as the first of the {@link #leaders}. A node that is paused or demoted does
+     * until it learns of its successor, so both a demoted node and the one that takes its place count.
+     */
+    default boolean mayLead(NodeId peer, List<NodeId> candidates) {
+        for (int i = 0; i < candidates.size(); i++) {
+            NodeId node = candidates.get(i);
+            if (!mayPassOver(node, Stake.ORDER) && (node.equals(peer) || !isDemoted(node))) {
+                return node.equals(peer);
+            }
+        }
+        return false;
     }
+
+    // ---- May I pass over this node?
+
+    /** What a request risks by passing over a node that is in fact running. A higher stake needs stronger evidence. */
+    enum Stake {
+        /** An extra message. It suffices that the node is overdue, suspected or quiet. */
+        MESSAGE,
+        /** A response that the request can do without. The node must be suspected or silent. */
+        RESPONSE,
+        /** That the next read finds a write. The node must be suspected or silent, and also quiet. */
+        VISIBILITY,
+        /**
+         * The order of updates. The node must be closing, disconnected, dead, or silent for longer than a pause. A suspicion
+         * does not count, because a pause causes one too. Nor does the death of a node that has just restarted.
+         */
+        ORDER
+    }
+
+    boolean mayPassOver(NodeId peer, Stake stake);
+
+    /** Has the failure detector probe a peer that has let a request time out. */
+    void onTimeout(NodeId peer);
 }

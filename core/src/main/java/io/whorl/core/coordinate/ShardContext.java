@@ -62,7 +62,6 @@ public final class ShardContext implements ReplicaContext {
     private final Lane lane;
     private final ShardStorage storage;
     private final RequestTable requests;
-    private final PeerHealth peers;
     private final ReplicationLagThrottle lagThrottle;
     private final BiConsumer<NodeId, ReplicaId> onMissedWrite;
     private final HeldForwards heldForwards = new HeldForwards(this);
@@ -90,7 +89,6 @@ public final class ShardContext implements ReplicaContext {
             Lane lane,
             ShardStorage storage,
             RequestTable requests,
-            PeerHealth peers,
             ReplicationLagThrottle lagThrottle,
             BiConsumer<NodeId, ReplicaId> onMissedWrite) {
         this.node = node;
@@ -99,7 +97,6 @@ public final class ShardContext implements ReplicaContext {
         this.queries = new QueryQueue(lane);
         this.storage = storage;
         this.requests = requests;
-        this.peers = peers;
         this.lagThrottle = lagThrottle;
         this.onMissedWrite = onMissedWrite;
     }
@@ -114,9 +111,9 @@ public final class ShardContext implements ReplicaContext {
         return queries;
     }
 
-    /** Returns what the shard knows about the responsiveness of other nodes. */
-    public PeerHealth peers() {
-        return peers;
+    /** Returns the connections to the other nodes, and their health. */
+    public PeerNetwork peers() {
+        return node.network;
     }
 
     /** Returns the reachable nodes with a complete replica: this node first, then its zone, and sick nodes last. */
@@ -128,7 +125,7 @@ public final class ShardContext implements ReplicaContext {
                 readers.add(reader.equals(self()) ? 0 : readers.size(), reader);
             }
         }
-        peers.monitor().sort(readers, readers.size(), params.replicaId().partition());
+        peers().monitor().sort(readers, readers.size(), params.replicaId().partition());
         return readers;
     }
 
@@ -208,7 +205,7 @@ public final class ShardContext implements ReplicaContext {
 
     @Override
     public boolean isSilent(NodeId peer) {
-        return peers.monitor().isSilent(peer);
+        return peers().monitor().isSilent(peer);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.whorl.core.coordinate;
 
+import io.whorl.core.coordinate.PeerHealth.Stake;
 import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.OrderMessage.SubtotalClaim;
 import io.whorl.core.message.OrderMessage.SubtotalGrant;
@@ -136,7 +137,7 @@ public final class SubtotalClaims {
 
     private boolean canGrant(NodeId node) {
         return node.equals(shard.self())
-                || (shard.peers().mayBeServing(node)
+                || (!shard.peers().mayPassOver(node, Stake.ORDER)
                         && !shard.isSilent(node)
                         && shard.peers().supportsWriteOrder(node));
     }

@@ -1,5 +1,7 @@
 package io.whorl.core.message;
 
+import java.util.function.Consumer;
+
 /**
  * Receives the result of a request. Exactly one of {@link #onSuccess} and {@link #onFailure} is called, once. The call is
  * made on the lane that processed the request, or on the calling thread if the request is rejected immediately.
@@ -14,6 +16,21 @@ public interface Callback<T> {
 
     /** Called when the request has failed. The failure states what is known about the request's effect. */
     void onFailure(Failure failure);
+
+    /** Returns a callback that passes the result or the failure to one of two functions. */
+    static <T> Callback<T> of(Consumer<T> onSuccess, Consumer<Failure> onFailure) {
+        return new Callback<>() {
+            @Override
+            public void onSuccess(T result) {
+                onSuccess.accept(result);
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                onFailure.accept(failure);
+            }
+        };
+    }
 
     /** Called before the request completes, whenever it has read further values that it keeps until then. */
     default void onValuesHeld(long bytes) {}

@@ -3,6 +3,8 @@ package io.whorl.core.request;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.congestion.LargeRecordTurn;
+import io.whorl.core.coordinate.PeerHealth.Fitness;
+import io.whorl.core.coordinate.PeerHealth.Stake;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.feature.register.RegisterCaches;
@@ -339,7 +341,9 @@ public final class RegisterHost implements RegisterContext {
         }
         List<NodeId> nodes = new ArrayList<>(partition.completeNodes());
         for (NodeId node : nodes) {
-            if (!isFitToWrite(node) || monitor.isAvoided(node, id.partition())) {
+            if (!isReachable(node)
+                    || shard.peers().fitness(node) != Fitness.FIT
+                    || monitor.isAvoided(node, id.partition())) {
                 return Collections.emptySet();
             }
         }
@@ -365,12 +369,12 @@ public final class RegisterHost implements RegisterContext {
 
     @Override
     public boolean isUnresponsive(NodeId peer) {
-        return !peer.equals(self()) && shard.peers().isUnresponsive(peer);
+        return !peer.equals(self()) && shard.peers().mayPassOver(peer, Stake.RESPONSE);
     }
 
     @Override
     public boolean isSilent(NodeId peer) {
-        return shard.peers().monitor().isSilent(peer);
+        return shard.isSilent(peer);
     }
 
     @Override
@@ -385,8 +389,8 @@ public final class RegisterHost implements RegisterContext {
     }
 
     @Override
-    public boolean isFitToWrite(NodeId peer) {
-        return isReachable(peer) && !shard.peers().isUnfitToLead(peer);
+    public List<NodeId> leaders(List<NodeId> candidates) {
+        return shard.peers().leaders(candidates);
     }
 
     @Override

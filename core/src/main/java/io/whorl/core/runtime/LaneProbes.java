@@ -39,12 +39,14 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
 
     private final NodeContext context;
     private final PeerNetwork network;
+    private final LivenessTable liveness;
     private final PeerMonitor monitor;
     private final Demotions demotions;
 
-    LaneProbes(NodeContext context, PeerNetwork network) {
+    LaneProbes(NodeContext context, PeerNetwork network, LivenessTable liveness) {
         this.context = context;
         this.network = network;
+        this.liveness = liveness;
         Lane lane = new GuardedLane(context.ports().cluster(), context::runGuarded);
         this.monitor = new PeerMonitor(lane, this);
         this.demotions =
@@ -170,6 +172,6 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
 
     @Override
     public boolean isSuspected(NodeId peer) {
-        return network.isSuspected(peer);
+        return liveness.isSuspect(peer);
     }
 }

@@ -30,6 +30,9 @@ public final class Outbox implements PeerNetwork {
     /** How long the failure detector may take to find that a node which has connected is alive. */
     public static final long REVIVAL_NANOS = 2_000_000_000L;
 
+    /** A peer that has sent nothing for this long is quiet. */
+    private static final long QUIET_NANOS = 1_500_000_000L;
+
     private final NodeContext context;
     private final long startedAt;
     private final LivenessTable liveness;
@@ -46,7 +49,7 @@ public final class Outbox implements PeerNetwork {
         this.startedAt = context.ports().cluster().nanoTime();
         this.liveness = liveness;
         this.connections = connections;
-        this.probes = new LaneProbes(context, this);
+        this.probes = new LaneProbes(context, this, liveness);
     }
 
     public LaneProbes probes() {
@@ -125,24 +128,36 @@ public final class Outbox implements PeerNetwork {
     }
 
     @Override
-    public boolean isSuspected(NodeId peer) {
-        return liveness.isSuspect(peer);
+    public boolean isDemoted(NodeId node) {
+        return probes.demotions().isDemoted(node);
     }
 
     @Override
-    public boolean isDemoted(NodeId node) {
-        return probes.demotions().isDemoted(node);
+    public Fitness fitness(NodeId node) {
+        if (monitor().isStalling(node) || liveness.isSuspect(node)) {
+            return Fitness.STALLING;
+        }
+        return isDemoted(node) ? Fitness.DEMOTED : Fitness.FIT;
+    }
+
+    @Override
+    public boolean mayPassOver(NodeId peer, Stake stake) {
+        return switch (stake) {
+            case MESSAGE -> monitor().silenceNanos(peer) > 0 || liveness.isSuspect(peer) || isQuiet(peer);
+            case RESPONSE -> monitor().isSilent(peer) || liveness.isSuspect(peer);
+            case VISIBILITY -> mayPassOver(peer, Stake.RESPONSE) && isQuiet(peer);
+            case ORDER -> monitor().isPresumedDown(peer) || !(isReachable(peer) || isArriving(peer));
+        };
+    }
+
+    private boolean isQuiet(NodeId peer) {
+        return !connections.hasMessageSince(peer, context.ports().cluster().nanoTime() - QUIET_NANOS);
     }
 
     /** Forgets the health of a peer whose last connection has ended. */
     public void forgetHealth(NodeId peer) {
         monitor().onDisconnected(peer);
         probes.demotions().onDisconnected(peer);
-    }
-
-    @Override
-    public boolean isQuiet(NodeId peer, long nanos) {
-        return !connections.hasMessageSince(peer, context.ports().cluster().nanoTime() - nanos);
     }
 
     @Override
@@ -172,7 +187,7 @@ public final class Outbox implements PeerNetwork {
     }
 
     @Override
-    public void probe(NodeId peer) {
+    public void onTimeout(NodeId peer) {
         liveness.requestProbe(peer);
     }
 

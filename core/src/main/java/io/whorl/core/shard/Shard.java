@@ -10,7 +10,6 @@ import io.whorl.core.commit.SyncScheduler;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorRoles;
-import io.whorl.core.coordinate.PeerHealth;
 import io.whorl.core.coordinate.RequestTable;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.ShardContext.ShardStorage;
@@ -184,7 +183,6 @@ public final class Shard {
                 lane,
                 stored,
                 requests,
-                new PeerHealth(outbox),
                 inbox.admission.lagThrottle,
                 this::onReplicationFailed);
 

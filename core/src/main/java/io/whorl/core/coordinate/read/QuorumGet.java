@@ -4,6 +4,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.FallbackOrder;
 import io.whorl.core.coordinate.KeySlots;
+import io.whorl.core.coordinate.PeerHealth.Stake;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
@@ -500,7 +501,7 @@ public final class QuorumGet<T> extends QuorumRead<T> {
             if (pastHalfTime && isFailover) {
                 shard.peers().onTimeout(node);
             }
-            if (shard.peers().isUnresponsive(node)) {
+            if (shard.peers().mayPassOver(node, Stake.RESPONSE)) {
                 tally.markOverdue(node);
             }
         }

@@ -2,6 +2,7 @@ package io.whorl.core.coordinate.write;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.PeerHealth.Stake;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.UpdateFences;
@@ -40,7 +41,7 @@ final class CoordinatorReports {
                 && slots.isReader(node)
                 && 2 * params.writeQuorum(shard) > slots.readSlotCount()
                 && (params.bucket().options().counters() || shard.roles().mayBeWith(node, params, beganAt))
-                && shard.peers().mayBeServing(node);
+                && !shard.peers().mayPassOver(node, Stake.ORDER);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.whorl.core.coordinate.write;
 import io.whorl.api.Durability;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.PeerHealth.Stake;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
@@ -128,7 +129,7 @@ final class FallbackPut implements LocalWrite {
         return params.fallbacks(shard).stream()
                 .takeWhile(fallback -> !fallback.equals(shard.self()))
                 .filter(fallback ->
-                        shard.isReachable(fallback) && !shard.peers().isProbablyUnreachable(fallback))
+                        shard.isReachable(fallback) && !shard.peers().mayPassOver(fallback, Stake.VISIBILITY))
                 .toList();
     }
 

@@ -3,6 +3,7 @@ package io.whorl.core.coordinate.write;
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.PeerHealth.Stake;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
@@ -97,13 +98,11 @@ public final class PriorRead implements Callback<Record> {
     /** Returns true if the coordinator of updates is in another zone, and that zone is too small for the write's read. */
     static boolean wouldCrossBack(ShardContext shard, RequestParameters params, Mutation write) {
         if (isRequired(write)) {
-            for (NodeId node : params.keySlots(shard).updateCoordinators()) {
-                if (shard.isReachable(node)) {
-                    return shard.isInOtherZone(node)
+            return shard.peers().leaders(params.keySlots(shard).updateCoordinators()).stream()
+                    .limit(1)
+                    .anyMatch(node -> shard.isInOtherZone(node)
                             && shard.peers().supportsCrossZoneWrites(node)
-                            && ZoneRelay.readersNear(shard, params, node) < quorum(shard, params, write);
-                }
-            }
+                            && ZoneRelay.readersNear(shard, params, node) < quorum(shard, params, write));
         }
         return false;
     }
@@ -212,7 +211,7 @@ public final class PriorRead implements Callback<Record> {
         int count = 0;
         for (NodeId node : slots.readers()) {
             if (node.equals(shard.self())
-                    || (shard.isReachable(node) && shard.peers().mayBeServing(node))) {
+                    || (shard.isReachable(node) && !shard.peers().mayPassOver(node, Stake.ORDER))) {
                 count++;
             }
         }

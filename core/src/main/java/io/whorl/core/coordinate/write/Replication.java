@@ -5,6 +5,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.congestion.Backoff;
 import io.whorl.core.coordinate.InFlightRequest;
+import io.whorl.core.coordinate.PeerHealth.Stake;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
@@ -245,7 +246,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
                 shard.meters().add(Counter.HINTS_ASKED);
                 if (fallbackWasOverdue
                         && !completion.isCallerNotified()
-                        && shard.peers().isUncertain(fallback)) {
+                        && shard.peers().mayPassOver(fallback, Stake.MESSAGE)) {
                     // In a network partition, waiting for one fallback node after the other would use up the timeout.
                     tally.overdue(fallback);
                 }
@@ -425,7 +426,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
                 || (shard.now() - startedAt < UpdateFences.MAX_FENCE_NANOS
                         && plan.slots().readers().stream()
                                 .anyMatch(node -> tally.isOutstanding(node)
-                                        && shard.peers().mayBeServing(node)));
+                                        && !shard.peers().mayPassOver(node, Stake.ORDER)));
     }
 
     // ---- REPLICATING: slow and overloaded nodes

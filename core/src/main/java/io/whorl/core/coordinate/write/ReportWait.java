@@ -1,6 +1,9 @@
 package io.whorl.core.coordinate.write;
 
 import io.whorl.core.coordinate.PeerHealth;
+import io.whorl.core.coordinate.PeerHealth.Fitness;
+import io.whorl.core.coordinate.PeerHealth.Stake;
+import io.whorl.core.coordinate.PeerNetwork;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
@@ -33,7 +36,7 @@ final class ReportWait {
      * A node that is only slow still applies updates, so the delete waits for it unless it is too far away to respond in time.
      */
     boolean continuesForDelete(NodeId node, long deadlineNanos) {
-        PeerHealth peers = shard.peers();
+        PeerNetwork peers = shard.peers();
         long halfTimeNanos = (deadlineNanos - startedAt) / 2;
         long waitedNanos = shard.now() - startedAt;
         if (!peers.isConnected(node)) {
@@ -45,7 +48,7 @@ final class ReportWait {
         if (peers.distanceNanos(node) > halfTimeNanos + halfTimeNanos / 2) {
             return false;
         }
-        long silenceNanos = peers.isUnresponsive(node)
+        long silenceNanos = peers.mayPassOver(node, Stake.RESPONSE)
                 ? waitedNanos
                 : Math.min(waitedNanos, peers.monitor().silenceNanos(node));
         return continuesFor(node, halfTimeNanos - silenceNanos);
@@ -58,8 +61,8 @@ final class ReportWait {
 
     /** Returns true if a put that could also act on a late report still waits for the node. It waits only for a healthy one. */
     boolean continuesBriefly(NodeId node, long overdueNanos) {
-        PeerHealth peers = shard.peers();
-        return !peers.isUnfitToLead(node)
+        PeerNetwork peers = shard.peers();
+        return peers.fitness(node) == Fitness.FIT
                 && !peers.isDistant(node)
                 && peers.roundTripNanos(node) < MAX_BRIEF_NANOS
                 && continuesForPut(node, Math.min(overdueNanos, MAX_BRIEF_NANOS));

@@ -4,7 +4,9 @@ import io.whorl.api.Outcome;
 import io.whorl.core.coordinate.HeldForwards;
 import io.whorl.core.coordinate.InFlightRequest;
 import io.whorl.core.coordinate.KeySlots;
-import io.whorl.core.coordinate.PeerHealth;
+import io.whorl.core.coordinate.PeerHealth.Fitness;
+import io.whorl.core.coordinate.PeerHealth.Stake;
+import io.whorl.core.coordinate.PeerNetwork;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
@@ -212,7 +214,7 @@ public final class WriteForwarder
                     candidates.add(responsive++, replicaNode);
                 }
             } else if (shard.isReachable(replicaNode)) {
-                boolean tryLast = write.needsFirstReplica() && shard.peers().isStalling(replicaNode);
+                boolean tryLast = write.needsFirstReplica() && shard.peers().fitness(replicaNode) == Fitness.STALLING;
                 candidates.add(tryLast ? candidates.size() : responsive++, replicaNode);
             }
         }
@@ -255,7 +257,7 @@ public final class WriteForwarder
             if (candidate.equals(shard.self()) || !shard.heldForwards().holdIfNeeded(candidate, params, this)) {
                 continue;
             }
-            if (mayFallBack() && shard.peers().isProbablyUnreachable(candidate) && !mayHaveRole(candidate)) {
+            if (mayFallBack() && shard.peers().mayPassOver(candidate, Stake.VISIBILITY) && !mayHaveRole(candidate)) {
                 // The check continues without this write. A response shows later writes that the node is back.
                 candidates.remove(i--);
                 checksFallbacks = true;
@@ -297,7 +299,7 @@ public final class WriteForwarder
 
     /** Returns true if this write is an update that would be concurrent with those of the node if it fell back. */
     private boolean mayHaveRole(NodeId node) {
-        return write.needsFirstReplica() && shard.peers().mayBeServing(node);
+        return write.needsFirstReplica() && !shard.peers().mayPassOver(node, Stake.ORDER);
     }
 
     @Override
@@ -310,10 +312,10 @@ public final class WriteForwarder
      * over a node that is only slow could give the key two coordinators.
      */
     private boolean keepsPlaceWhileSlow(NodeId node) {
-        PeerHealth peers = shard.peers();
+        PeerNetwork peers = shard.peers();
         return write.needsFirstReplica()
                 && shard.isReachable(node)
-                && !peers.isUnresponsive(node)
+                && !peers.mayPassOver(node, Stake.RESPONSE)
                 && candidates.stream()
                         .anyMatch(other -> !other.equals(shard.self())
                                 && peers.isConnected(other)

@@ -1,6 +1,7 @@
 package io.whorl.core.coordinate.write;
 
-import io.whorl.core.coordinate.PeerHealth;
+import io.whorl.core.coordinate.PeerHealth.Stake;
+import io.whorl.core.coordinate.PeerNetwork;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
@@ -40,7 +41,7 @@ public final class ZoneRelay implements Callback<WriteResult> {
      * should coordinate the write itself.
      */
     public static Optional<NodeId> target(ShardContext shard, RequestParameters params, Mutation write) {
-        PeerHealth peers = shard.peers();
+        PeerNetwork peers = shard.peers();
         if (!peers.hasDistantPeers() || params.isLocal() || params.origin() != null || write.isOrderedAdd()) {
             return Optional.empty();
         }
@@ -64,7 +65,7 @@ public final class ZoneRelay implements Callback<WriteResult> {
         for (NodeId node : params.slots(shard).readers()) {
             boolean isEligible = peers.isDistant(node)
                     && shard.isReachable(node)
-                    && !peers.isUncertain(node)
+                    && !peers.mayPassOver(node, Stake.MESSAGE)
                     && !peers.monitor().isAvoided(node, params.replicaId().partition())
                     && peers.supportsCrossZoneWrites(node)
                     && readersNear(shard, params, node) + near / 2 + 1 >= readQuorum;

@@ -2,6 +2,7 @@ package io.whorl.core.feature.changes;
 
 import io.whorl.api.Outcome;
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.PeerHealth.Fitness;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
@@ -151,7 +152,7 @@ public final class FollowRouter {
         List<NodeId> nodes = shard.readersByHealth(parameters);
         // A change of the source is costly, so a short delay is no reason for one.
         NodeId source = previous == null ? shard.self() : previous.node();
-        if (!source.equals(shard.self()) && !shard.peers().isUnfitToLead(source) && nodes.remove(source)) {
+        if (!source.equals(shard.self()) && shard.peers().fitness(source) == Fitness.FIT && nodes.remove(source)) {
             nodes.add(nodes.contains(shard.self()) ? 1 : 0, source);
         }
         return nodes;

@@ -91,9 +91,7 @@ final class RemoteReplicas {
             shard.schedule(FollowService.TICK_NANOS, () -> {
                 ticking = false;
                 long now = shard.now();
-                abandon(sent -> now - sent.deadline >= 0
-                        || !shard.isReachable(sent.node)
-                        || shard.peers().monitor().isSilent(sent.node));
+                abandon(sent -> now - sent.deadline >= 0 || !shard.isReachable(sent.node) || shard.isSilent(sent.node));
                 scheduleTick();
             });
         }

@@ -86,8 +86,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
      * arrives, unless it has already done so in its term, and the change would take one more round trip.
      */
     static void prefetch(RegisterContext context, RegisterCommand read, RegisterSlots slots) {
-        slots.completeNodes().stream()
-                .filter(context::isFitToWrite)
+        context.leaders(slots.completeNodes()).stream()
                 .findFirst()
                 .ifPresent(writer -> context.send(
                         writer,
@@ -131,15 +130,14 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
         List<NodeId> reachable = slots.get().completeNodes().stream()
                 .filter(context::isReachable)
                 .toList();
-        if (reachable.isEmpty()) {
+        // A replica that has not responded in time may be paused. The next replica then becomes the writer.
+        List<NodeId> candidates = context.leaders(
+                prefer(prefer(reachable, node -> !unableReplicas.contains(node)), context::isResponsive));
+        if (candidates.isEmpty()) {
             retryDue = true;
             lastRejection = "no node with a complete replica is reachable";
             return;
         }
-        // A replica that has not responded in time may be paused. The next replica then becomes the writer.
-        List<NodeId> candidates =
-                prefer(prefer(reachable, node -> !unableReplicas.contains(node)), context::isResponsive);
-        candidates = prefer(candidates, context::isFitToWrite);
         writer = candidates.get(failedAttempts % candidates.size());
         wasWriterSilent = context.isSilent(writer);
         long number = context.requests().add(this);

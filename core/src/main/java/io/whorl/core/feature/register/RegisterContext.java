@@ -12,6 +12,7 @@ import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.spi.StorageEngine;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
@@ -101,14 +102,14 @@ public interface RegisterContext {
         return isReachable(node) && !isUnresponsive(node);
     }
 
+    /** See {@link io.whorl.core.coordinate.PeerHealth#leaders}. */
+    default List<NodeId> leaders(List<NodeId> candidates) {
+        return candidates;
+    }
+
     /** Returns true if the node has stopped answering requests. A suspected node may only be busy. */
     default boolean isSilent(NodeId node) {
         return false;
-    }
-
-    /** Returns true if the node is responsive, has not stalled recently, and is not demoted for being slow. */
-    default boolean isFitToWrite(NodeId node) {
-        return isResponsive(node);
     }
 
     /** Returns the round-trip time to the farthest replica node in a distant zone, or 0 if there is none. */
