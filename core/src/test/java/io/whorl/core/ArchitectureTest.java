@@ -57,6 +57,8 @@ class ArchitectureTest {
             List.of("repair", "handoff", "retirement"),
             List.of("transfer"),
             List.of("coordinate"),
+            List.of("feature.order"),
+            List.of("feature.counter", "feature.expiry", "feature.region"),
             List.of("feature.changes", "feature.register", "feature.eviction"),
             List.of("feature.transaction"),
             List.of("config"),

@@ -108,7 +108,7 @@ public final class DrainProtocol {
 
     /** Peers pass over a node from its goodbye on, so it must have completed its updates by then. */
     private void resign(long delayNanos, Runnable drained) {
-        Predicate<Shard> hasResigned = shard -> shard.context.roles().resign();
+        Predicate<Shard> hasResigned = shard -> shard.roles().resign();
         testAllShards(hasResigned, done -> {
             if (done || context.hasEnded()) {
                 firstGoodbyeAt = context.ports().cluster().nanoTime();

@@ -53,7 +53,7 @@ public final class RequestTable {
     }
 
     /** Adds a request, and returns the number that its messages and their responses carry. */
-    long add(InFlightRequest request) {
+    public long add(InFlightRequest request) {
         return add(network.nextRequestNumber(), request);
     }
 
@@ -73,7 +73,7 @@ public final class RequestTable {
     }
 
     /** Removes a request. Later responses with its number are dropped. */
-    void remove(long number) {
+    public void remove(long number) {
         if (requests.remove(number)) {
             gauges.set(Gauge.REQUESTS_UNDER_WAY, requests.size());
             drainRate.recordDeparture(lane.nanoTime(), requests.size() > 0);

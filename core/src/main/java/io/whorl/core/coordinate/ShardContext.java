@@ -19,6 +19,7 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.transfer.StoppedReads;
+import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -58,6 +59,11 @@ public final class ShardContext implements ReplicaContext {
     public record ShardStorage(
             ReplicaRegistry replicas, HintStore hints, StoppedReads stops, GroupCommit commits, SyncScheduler syncs) {}
 
+    /** Decides whether a replica may store a record that a read has found on other nodes. */
+    public interface ReadRepairFilter {
+        boolean mayStoreRead(Replica replica, byte[] key, Record read);
+    }
+
     private final NodeServices node;
     private final Lane lane;
     private final ShardStorage storage;
@@ -68,11 +74,7 @@ public final class ShardContext implements ReplicaContext {
     private final QueryQueue queries;
     private final List<NodeId> selfOnly;
     private final SiblingThrottle siblingThrottle = new SiblingThrottle();
-    private final UpdateFences updateFences = new UpdateFences(this);
-    private final UpdateReservations updateReservations = new UpdateReservations(this);
-    private final CoordinatorRoles roles = new CoordinatorRoles(this);
-    private final SubtotalClaims subtotalClaims = new SubtotalClaims(this);
-    private final SubtotalGrants subtotalGrants = new SubtotalGrants(this);
+    private final ReadRepairFilter readRepairFilter;
     private final Map<NodeId, Long> peerIncarnations = new TreeMap<>();
 
     private ClusterState state;
@@ -90,6 +92,7 @@ public final class ShardContext implements ReplicaContext {
             ShardStorage storage,
             RequestTable requests,
             ReplicationLagThrottle lagThrottle,
+            ReadRepairFilter readRepairFilter,
             BiConsumer<NodeId, ReplicaId> onMissedWrite) {
         this.node = node;
         this.selfOnly = List.of(node.self);
@@ -98,6 +101,7 @@ public final class ShardContext implements ReplicaContext {
         this.storage = storage;
         this.requests = requests;
         this.lagThrottle = lagThrottle;
+        this.readRepairFilter = readRepairFilter;
         this.onMissedWrite = onMissedWrite;
     }
 
@@ -127,31 +131,6 @@ public final class ShardContext implements ReplicaContext {
         }
         peers().monitor().sort(readers, readers.size(), params.replicaId().partition());
         return readers;
-    }
-
-    /** Returns what orders the shard's updates with the puts and deletes of other nodes. */
-    public UpdateFences updateFences() {
-        return updateFences;
-    }
-
-    /** Returns the keys that are reserved for slow callers of updates. */
-    public UpdateReservations updateReservations() {
-        return updateReservations;
-    }
-
-    /** Returns what the shard knows about which nodes coordinate updates. */
-    public CoordinatorRoles roles() {
-        return roles;
-    }
-
-    /** Returns the claims with which adds fold abandoned subtotals. */
-    public SubtotalClaims subtotalClaims() {
-        return subtotalClaims;
-    }
-
-    /** Returns the part that responds to those claims. */
-    public SubtotalGrants subtotalGrants() {
-        return subtotalGrants;
     }
 
     // ---- time
@@ -236,8 +215,6 @@ public final class ShardContext implements ReplicaContext {
 
     /** Switches to a newer cluster state. Requests in flight learn of it from {@link RequestTable#onStateChanged}. */
     public void adopt(ClusterState newer) {
-        roles.onStateChanged(state, newer);
-        subtotalClaims.onStateChanged(state, newer);
         siblingThrottle.forgetDropped(newer);
         state = newer;
         zone = newer.zoneOf(node.self);
@@ -320,6 +297,10 @@ public final class ShardContext implements ReplicaContext {
     /** Returns true if this node's replica is empty, and therefore not open. */
     public boolean isIdle(ReplicaId id) {
         return storage.replicas.isIdle(id);
+    }
+
+    public ReadRepairFilter readRepairFilter() {
+        return readRepairFilter;
     }
 
     /** Returns the hints that this node stores as a fallback node. */

@@ -6,7 +6,7 @@ import io.whorl.core.cluster.MembershipHost;
 import io.whorl.core.cluster.ReadinessTracker;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.DeadlineClock;
-import io.whorl.core.coordinate.Vacancies.VacancyNotice;
+import io.whorl.core.feature.order.Vacancies.VacancyNotice;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.ClusterMessage;

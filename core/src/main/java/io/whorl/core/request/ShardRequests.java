@@ -7,6 +7,8 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.feature.counter.SubtotalClaims;
+import io.whorl.core.feature.order.UpdateOrder;
 import io.whorl.core.message.Failure;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
@@ -23,12 +25,17 @@ public final class ShardRequests {
     private final WriteDispatcher writes;
 
     /** @param onQuarantine called when a replica cannot be read */
-    public ShardRequests(ShardContext shard, RegisterHost registers, DeadlineWatcher deadlines, Runnable onQuarantine) {
-        this.shard = shard;
+    public ShardRequests(
+            UpdateOrder order,
+            SubtotalClaims claims,
+            RegisterHost registers,
+            DeadlineWatcher deadlines,
+            Runnable onQuarantine) {
+        this.shard = order.shard();
         this.registers = registers;
         this.deadlines = deadlines;
         this.preconditions = new RequestPreconditions(shard);
-        this.writes = new WriteDispatcher(shard, preconditions, onQuarantine);
+        this.writes = new WriteDispatcher(order, claims, preconditions, onQuarantine);
     }
 
     public <R> void start(PendingRequest<R> pending) {

@@ -1,7 +1,7 @@
 package io.whorl.core.runtime;
 
 import io.whorl.core.coordinate.PeerNetwork;
-import io.whorl.core.coordinate.Vacancies.VacancyNotice;
+import io.whorl.core.feature.order.Vacancies.VacancyNotice;
 import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RegisterMessage;

@@ -5,43 +5,37 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ForwardOrigin;
 import io.whorl.core.coordinate.ForwardWindow;
 import io.whorl.core.coordinate.ForwardWindow.ForwardStatus;
-import io.whorl.core.coordinate.HandoverCheck;
-import io.whorl.core.coordinate.OrderedWrite;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.coordinate.write.BatchPut;
-import io.whorl.core.coordinate.write.PriorRead;
-import io.whorl.core.coordinate.write.ReplicaPut;
-import io.whorl.core.coordinate.write.UntrustedContext;
-import io.whorl.core.coordinate.write.WritePause;
-import io.whorl.core.coordinate.write.ZoneRelay;
-import io.whorl.core.message.Callback;
+import io.whorl.core.feature.counter.SubtotalClaims;
+import io.whorl.core.feature.order.UpdateOrder;
 import io.whorl.core.message.CrossZoneMessage.CrossZoneForward;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure;
-import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.meter.Counter;
-import io.whorl.core.replica.QuorumRecord;
 import io.whorl.core.replica.Replica;
-import io.whorl.core.ring.NodeId;
+import io.whorl.core.request.WritePipeline;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.version.DotSet;
-import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /** Coordinates the writes that other nodes forward to this lane's replicas, each at most once. */
 final class ForwardService {
     private final ShardContext shard;
+    private final UpdateOrder order;
+    private final SubtotalClaims claims;
     private final ReplicaAccess access;
     private final ClusterLink cluster;
     private final ForwardWindow forwards = new ForwardWindow();
     private int coordinatedWrites;
 
-    ForwardService(ShardContext shard, ReplicaAccess access, ClusterLink cluster) {
-        this.shard = shard;
+    ForwardService(UpdateOrder order, SubtotalClaims claims, ReplicaAccess access, ClusterLink cluster) {
+        this.shard = order.shard();
+        this.order = order;
+        this.claims = claims;
         this.access = access;
         this.cluster = cluster;
     }
@@ -86,38 +80,37 @@ final class ForwardService {
         access.reject(delivery, forward, RejectionReason.CLOSING, "node " + shard.self() + " is about to close");
     }
 
-    /** One forwarded write, from its arrival to its response or rejection. Its steps are in the order of the methods. */
-    private final class ForwardExecution implements Callback<WriteResult> {
+    /** One forwarded write, from its arrival to its response or rejection. */
+    private final class ForwardExecution extends WritePipeline {
         private final Delivery delivery;
         private final ReplicaMessage.ForwardRequest request;
-        private RequestParameters params;
-
-        /** Null unless the write has needed the coordinator's role. */
-        private OrderedWrite ordered;
-
         private boolean hasEnded;
 
         ForwardExecution(Delivery delivery, ReplicaMessage.ForwardRequest request) {
+            super(order, claims);
             this.delivery = delivery;
             this.request = request;
         }
 
         void start() {
             coordinatedWrites++;
-            withReplica(this::unpack);
+            withAnyReplica(this::unpack);
         }
 
         private void unpack(Replica replica) {
-            if (request instanceof ReplicaMessage.ForwardAll batch) {
-                params = parameters(replica, batch, batch.writes().get(0).key());
-                store(() -> BatchPut.begin(shard, replica, params, batch.writes(), batch.latestTimestamp(), this));
+            if (request instanceof ReplicaMessage.ForwardAll all) {
+                batch = all.writes();
+                params = parameters(replica, all, batch.get(0).key());
             } else if (request instanceof ReplicaMessage.Forward forward) {
+                write = forward.write();
                 params = parameters(replica, forward, forward.key());
-                coordinate(replica, forward.write());
             } else if (request instanceof CrossZoneForward crossZone) {
                 ReplicaMessage.Forward forward = crossZone.forward();
+                write = forward.write();
                 params = parameters(replica, forward, forward.key()).withOrigin(ForwardOrigin.of(delivery, crossZone));
-                coordinate(replica, forward.write());
+            }
+            if (mayCoordinate()) {
+                coordinate(replica);
             }
         }
 
@@ -138,82 +131,59 @@ final class ForwardService {
                     delivery.beginBy());
         }
 
-        private void coordinate(Replica replica, Mutation write) {
-            if (!mayCoordinate()) {
-                return;
-            }
-            if (write.untrusted()) {
-                UntrustedContext.verify(shard, params, write, resuming(this::coordinate));
-            } else if (write.needsFirstReplica() && ordered == null && !isRelayed()) {
-                awaitTurn(write);
-            } else if (PriorRead.isRequired(shard, params, write)) {
-                relayOrRead(replica, write);
-            } else {
-                put(replica, write, null);
-            }
-        }
-
         /** The sender of a relayed write has the role, and keeps it until the write has ended. */
-        private boolean isRelayed() {
-            return request instanceof CrossZoneForward crossZone && crossZone.relayed();
+        @Override
+        protected boolean needsRole() {
+            return super.needsRole() && !(request instanceof CrossZoneForward crossZone && crossZone.relayed());
         }
 
-        private void awaitTurn(Mutation write) {
-            Runnable resume = () -> withReplica(replica -> {
-                if (mayCoordinate()) {
-                    awaitRole(write);
-                }
-            });
-            if (!WritePause.beginIfReserved(shard, params, write, this, resume)) {
-                awaitRole(write);
-            }
+        @Override
+        protected void onTurn(long epoch) {
+            withReplica(replica -> awaitRole());
         }
 
-        private void awaitRole(Mutation write) {
-            if (shard.roles().isResigning()) {
+        @Override
+        protected void awaitRole() {
+            if (order.roles().isResigning()) {
                 end();
                 rejectClosing(delivery, request);
-                return;
+            } else {
+                super.awaitRole();
             }
-            shard.roles().submit(params, this, admitted -> {
-                ordered = admitted;
-                withReplica(replica -> coordinate(replica, write));
+        }
+
+        @Override
+        protected void withReplica(Consumer<Replica> step) {
+            withAnyReplica(replica -> {
+                if (mayCoordinate()) {
+                    step.accept(replica);
+                }
             });
         }
 
-        private void relayOrRead(Replica replica, Mutation write) {
-            Runnable readAndPut =
-                    () -> PriorRead.begin(shard, params, write, resuming((current, read) -> put(current, write, read)));
-            Optional<NodeId> target = ZoneRelay.target(shard, params, write);
-            if (target.isEmpty()) {
-                readAndPut.run();
-            } else {
-                ZoneRelay.begin(
-                        shard, replica, params, write, target.get(), request.latestTimestamp(), this, readAndPut);
+        /** Returns true if this node currently coordinates writes for the replica. Otherwise rejects the request. */
+        private boolean mayCoordinate() {
+            if (!access.isReader(request.replica())) {
+                end();
+                access.rejectNotReplicaNode(delivery, request);
+            } else if (isMoving()) {
+                end();
+                access.rejectMoving(delivery, request);
             }
+            return !hasEnded;
         }
 
-        private void put(Replica replica, Mutation write, QuorumRecord read) {
-            store(() -> ReplicaPut.begin(shard, replica, params, write, read, request.latestTimestamp(), this));
+        @Override
+        protected void onSlotsChanged() {
+            withAnyReplica(replica -> {
+                end();
+                access.rejectStale(delivery, request);
+            });
         }
 
-        /** Begins the write, after a check if this node has stopped serving reads. */
-        private void store(Runnable begin) {
-            if (!mayCoordinate()) {
-                return;
-            }
-            if (!shard.hasStopped(request.replica().partition())) {
-                begin.run();
-                return;
-            }
-            HandoverCheck.beforeWrite(shard, params, resuming((current, isConfirmed) -> {
-                if (isConfirmed) {
-                    begin.run();
-                } else {
-                    end();
-                    access.rejectStale(delivery, request);
-                }
-            }));
+        @Override
+        protected long timestampFloor() {
+            return request.latestTimestamp();
         }
 
         /** If an update found that the key had changed, the response carries the current record like that of a read. */
@@ -237,34 +207,7 @@ final class ForwardService {
             shard.respond(delivery, new ReplicaMessage.ForwardFailed(request.request(), request.replica(), failure));
         }
 
-        /** Returns true if this node currently coordinates writes for the replica. Otherwise rejects the request. */
-        private boolean mayCoordinate() {
-            if (!access.isReader(request.replica())) {
-                end();
-                access.rejectNotReplicaNode(delivery, request);
-            } else if (shard.hasStopped(request.replica().partition()) && !HandoverCheck.allowsWrite(shard, params)) {
-                end();
-                access.rejectMoving(delivery, request);
-            }
-            return !hasEnded;
-        }
-
-        /** Returns a callback that resumes the write after a read, on the replica that this node has by then. */
-        private <T> Callback<T> resuming(BiConsumer<Replica, T> next) {
-            return new Callback<>() {
-                @Override
-                public void onSuccess(T result) {
-                    withReplica(replica -> next.accept(replica, result));
-                }
-
-                @Override
-                public void onFailure(Failure failure) {
-                    ForwardExecution.this.onFailure(failure);
-                }
-            };
-        }
-
-        private void withReplica(ReplicaAccess.ReplicaAction step) {
+        private void withAnyReplica(ReplicaAccess.ReplicaAction step) {
             if (!access.withReplica(delivery, request, ReplicaHealth.BEHIND, step)) {
                 end();
             }
@@ -274,9 +217,7 @@ final class ForwardService {
             if (!hasEnded) {
                 hasEnded = true;
                 coordinatedWrites--;
-                if (ordered != null) {
-                    ordered.release();
-                }
+                releaseRole();
             }
         }
     }

@@ -7,7 +7,10 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.read.CandidateReader;
 import io.whorl.core.coordinate.read.ReplicaScan;
 import io.whorl.core.coordinate.write.ConflictReportCache;
-import io.whorl.core.coordinate.write.DirectAcknowledgements;
+import io.whorl.core.feature.counter.SubtotalClaims;
+import io.whorl.core.feature.counter.SubtotalGrants;
+import io.whorl.core.feature.order.UpdateOrder;
+import io.whorl.core.feature.region.CrossZonePayload;
 import io.whorl.core.handoff.HintService;
 import io.whorl.core.message.CrossZoneMessage.CrossZoneReplicate;
 import io.whorl.core.message.Delivery;
@@ -39,6 +42,8 @@ public final class ReplicaService {
     private static final int MAX_WAITING_QUERIES = 1_024;
 
     private final ShardContext shard;
+    private final UpdateOrder order;
+    private final SubtotalGrants grants;
     private final PlantedBugs bugs;
     private final ReplicaAccess access;
     private final EpochExchange epochExchange;
@@ -51,18 +56,21 @@ public final class ReplicaService {
 
     /** @param onQuarantine called when a replica cannot be read */
     ReplicaService(
-            ShardContext shard,
+            UpdateOrder order,
+            SubtotalClaims claims,
             ReplicaRegistry replicas,
             AntiEntropy antiEntropy,
             HintService hints,
             EpochExchange epochExchange,
             ClusterLink cluster,
             Runnable onQuarantine) {
+        this.shard = order.shard();
+        this.order = order;
+        this.grants = claims.grants();
         this.access = new ReplicaAccess(shard, replicas, epochExchange, onQuarantine);
         this.epochExchange = epochExchange;
-        this.forwards = new ForwardService(shard, access, cluster);
+        this.forwards = new ForwardService(order, claims, access, cluster);
         this.onQuarantine = onQuarantine;
-        this.shard = shard;
         this.bugs = shard.bugs();
         this.antiEntropy = antiEntropy;
         this.hints = hints;
@@ -77,16 +85,16 @@ public final class ReplicaService {
         } else if (request instanceof ReplicaMessage.ForwardRequest forward) {
             forwards.serve(delivery, forward);
         } else if (request instanceof RepairMessage.Push push) {
-            if (shard.subtotalGrants().acceptsRecords(delivery.from(), push.replica())) {
+            if (grants.acceptsRecords(delivery.from(), push.replica())) {
                 access.withReplica(
                         delivery, push, ReplicaHealth.SALVAGED, replica -> antiEntropy.serve(delivery, replica, push));
             }
         } else if (access.isStale(delivery, request)) {
             access.rejectStale(delivery, request);
         } else if (request instanceof Claim claim) {
-            shard.roles().serve(delivery, claim);
+            order.roles().serve(delivery, claim);
         } else if (request instanceof SubtotalClaim claim) {
-            shard.subtotalGrants().serve(claim, response -> shard.respond(delivery, response));
+            grants.serve(claim, response -> shard.respond(delivery, response));
         } else if (request instanceof TransferMessage.Pull pull) {
             access.withReplica(
                     delivery, pull, ReplicaHealth.SALVAGED, replica -> antiEntropy.serve(delivery, replica, pull));
@@ -214,7 +222,7 @@ public final class ReplicaService {
 
     /** A read repair has the request number 0, and its sender expects no response. */
     private boolean mayStore(Replica replica, ReplicaMessage.Replicate write) {
-        return write.request() != 0 || shard.subtotalGrants().mayStoreRead(replica, write.key(), write.record());
+        return write.request() != 0 || grants.mayStoreRead(replica, write.key(), write.record());
     }
 
     /** A write from another coordinator, as a step of the group commit that stores and then acknowledges it. */
@@ -266,8 +274,8 @@ public final class ReplicaService {
 
         @Override
         public void change() {
-            mergeResult = shard.updateFences().onMerged(replica, message, replica.receive(message));
-            superseded = shard.updateFences().supersededBy(delivery.from(), replica, message, mergeResult);
+            mergeResult = order.fences().onMerged(replica, message, replica.receive(message));
+            superseded = order.fences().supersededBy(delivery.from(), replica, message, mergeResult);
         }
 
         @Override
@@ -286,7 +294,7 @@ public final class ReplicaService {
                             message.request(), replica.id(), concurrent.record(), concurrent.bases());
             shard.respond(delivery, response);
             if (concurrent == null && delivery.message() instanceof CrossZoneReplicate write) {
-                DirectAcknowledgements.send(shard, write.origin(), write.originIncarnation(), write.result());
+                CrossZonePayload.acknowledge(shard, write.origin(), write.originIncarnation(), write.result());
             }
         }
 
@@ -319,8 +327,7 @@ public final class ReplicaService {
             for (ReplicaMessage.KeyedRecord entry : message.entries()) {
                 incoming.add(new IncomingRecord(entry.key(), entry.record().fill(message.bases()), entry.dots()));
             }
-            mergeResult =
-                    shard.updateFences().onMerged(delivery.from(), replica, message, replica.receiveBatch(incoming));
+            mergeResult = order.fences().onMerged(delivery.from(), replica, message, replica.receiveBatch(incoming));
         }
 
         @Override

@@ -9,14 +9,16 @@ import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
-import io.whorl.core.coordinate.CoordinatorRoles;
 import io.whorl.core.coordinate.RequestTable;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.ShardContext.ShardStorage;
 import io.whorl.core.feature.changes.FollowRouter;
 import io.whorl.core.feature.changes.FollowedBuckets;
+import io.whorl.core.feature.counter.SubtotalClaims;
 import io.whorl.core.feature.eviction.Evictor;
 import io.whorl.core.feature.eviction.MemoryReclaimer;
+import io.whorl.core.feature.order.CoordinatorRoles;
+import io.whorl.core.feature.order.UpdateOrder;
 import io.whorl.core.handoff.HintDispatcher;
 import io.whorl.core.handoff.HintService;
 import io.whorl.core.handoff.HintStore;
@@ -38,6 +40,7 @@ import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.repair.IndexBuilder;
 import io.whorl.core.repair.RepairSettings;
 import io.whorl.core.repair.ReplicaRecovery;
+import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.request.DirectReader;
 import io.whorl.core.request.PendingRequest;
@@ -59,6 +62,7 @@ import io.whorl.core.state.ClusterState;
 import io.whorl.core.transfer.SlotMover;
 import io.whorl.core.transfer.StoppedReads;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Record;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -104,6 +108,8 @@ public final class Shard {
 
     private final GroupCommit commits;
     private final SyncScheduler syncs;
+    private final UpdateOrder order;
+    private final SubtotalClaims subtotals;
     private final ShardRequests shardRequests;
 
     private final ReplicaRecovery recovery;
@@ -184,7 +190,10 @@ public final class Shard {
                 stored,
                 requests,
                 inbox.admission.lagThrottle,
+                this::mayStoreRead,
                 this::onReplicationFailed);
+        order = new UpdateOrder(context);
+        subtotals = new SubtotalClaims(context);
 
         RepairSettings repair = new RepairSettings(
                 options.nanos(NodeOptions.REPAIR_INTERVAL),
@@ -220,7 +229,7 @@ public final class Shard {
         hintService =
                 new HintService(context, hints, options.get(NodeOptions.HINTS).batchBytes(), requests::load);
         service = new ReplicaService(
-                context, replicas, antiEntropy, hintService, epochExchange, cluster, this::onQuarantine);
+                order, subtotals, replicas, antiEntropy, hintService, epochExchange, cluster, this::onQuarantine);
         followers = new FollowRouter(
                 context,
                 replicas,
@@ -229,8 +238,8 @@ public final class Shard {
                 requestIds,
                 cluster::isLost,
                 this::onQuarantine);
-        vacancies = new VacancyExchange(context, outbox, ownsPartition);
-        shardRequests = new ShardRequests(context, registers, inbox.deadlines, this::onQuarantine);
+        vacancies = new VacancyExchange(context, order.roles(), outbox, ownsPartition);
+        shardRequests = new ShardRequests(order, subtotals, registers, inbox.deadlines, this::onQuarantine);
     }
 
     private static ShardContext.NodeServices nodeServices(NodeContext nodeContext, ShardServices services) {
@@ -377,7 +386,7 @@ public final class Shard {
         } else if (message instanceof HintMessage.HandoffResponse response) {
             handover.onAcknowledged(response);
         } else if (message instanceof HintMessage hint) {
-            if (context.subtotalGrants().acceptsRecords(delivery.from(), hint.replica())) {
+            if (subtotals.grants().acceptsRecords(delivery.from(), hint.replica())) {
                 hintService.serve(delivery, hint);
             }
         } else if (message instanceof PeerRequest request) {
@@ -427,6 +436,8 @@ public final class Shard {
     public void adopt(ClusterState newer) {
         boolean first = context.state() == null;
         directReads.suspend(newer);
+        roles().onStateChanged(context.state(), newer);
+        subtotals.onStateChanged(context.state(), newer);
         context.adopt(newer);
         onDisturbance();
         retirement.adopt(newer.retirement());
@@ -443,7 +454,7 @@ public final class Shard {
             repairScheduler.start();
             vacancies.declareIfStarting(context.peerIncarnations().keySet());
         }
-        context.roles().onStateAdopted();
+        roles().onStateAdopted();
         handover.onStateAdopted();
         epochExchange.onStateChanged();
         for (ParkedMessage message : parked.takeAll()) {
@@ -467,7 +478,7 @@ public final class Shard {
         if (before != null && before != incarnation) {
             forgetSender(before);
         }
-        context.roles().onArrived(peer);
+        roles().onArrived(peer);
         vacancies.declareIfStarting(List.of(peer));
         antiEntropy.onConnected(peer, incarnation);
         handover.onTargetReturned(peer);
@@ -476,7 +487,7 @@ public final class Shard {
     /** Starts to send a peer the writes that it has missed, after it was suspected or dead and responds again. */
     public void onPeerReturned(NodeId peer) {
         onDisturbance();
-        context.roles().onArrived(peer);
+        roles().onArrived(peer);
         antiEntropy.onPeerReturned(peer);
         handover.onTargetReturned(peer);
     }
@@ -486,7 +497,7 @@ public final class Shard {
         if (known != null && known == incarnation) {
             disconnectedPeers.add(peer);
             onDisturbance();
-            context.roles().onDisconnected(incarnation);
+            roles().onDisconnected(incarnation);
             requests.onDisconnected(peer);
             antiEntropy.onDisconnected(peer);
             followers.onDisconnected(peer);
@@ -500,14 +511,14 @@ public final class Shard {
             forgetSender(incarnation);
         }
         disconnectedPeers.remove(peer);
-        context.roles().forget(peer);
+        roles().forget(peer);
         antiEntropy.forget(peer);
         handover.forget(peer);
     }
 
     private void forgetSender(long incarnation) {
         service.forgetSender(incarnation);
-        context.roles().forgetSender(incarnation);
+        roles().forgetSender(incarnation);
         registers.forgetSender(incarnation);
     }
 
@@ -543,8 +554,8 @@ public final class Shard {
         antiEntropy.onDisturbance();
     }
 
-    private CoordinatorRoles roles() {
-        return context.roles();
+    public CoordinatorRoles roles() {
+        return order.roles();
     }
 
     private boolean runRepairRound() {
@@ -604,6 +615,10 @@ public final class Shard {
 
     private void onReplicationFailed(NodeId peer, ReplicaId id) {
         antiEntropy.onReplicationFailed(peer, id);
+    }
+
+    private boolean mayStoreRead(Replica replica, byte[] key, Record read) {
+        return subtotals.grants().mayStoreRead(replica, key, read);
     }
 
     private boolean claimForward(Delivery delivery) {

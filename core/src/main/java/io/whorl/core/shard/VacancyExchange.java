@@ -1,7 +1,8 @@
 package io.whorl.core.shard;
 
 import io.whorl.core.coordinate.ShardContext;
-import io.whorl.core.coordinate.Vacancies.VacancyNotice;
+import io.whorl.core.feature.order.CoordinatorRoles;
+import io.whorl.core.feature.order.Vacancies.VacancyNotice;
 import io.whorl.core.message.Message;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.Outbox;
@@ -14,11 +15,13 @@ import java.util.function.IntPredicate;
  */
 public final class VacancyExchange {
     private final ShardContext shard;
+    private final CoordinatorRoles roles;
     private final Outbox outbox;
     private final IntPredicate lanePartitions;
 
-    VacancyExchange(ShardContext shard, Outbox outbox, IntPredicate lanePartitions) {
+    VacancyExchange(ShardContext shard, CoordinatorRoles roles, Outbox outbox, IntPredicate lanePartitions) {
         this.shard = shard;
+        this.roles = roles;
         this.outbox = outbox;
         this.lanePartitions = lanePartitions;
     }
@@ -31,7 +34,7 @@ public final class VacancyExchange {
 
     /** Called at each announcement of this node's demotion. */
     public void onDemoted() {
-        shard.roles().vacate();
+        roles.vacate();
         declare(shard.peerIncarnations().keySet());
     }
 
@@ -39,7 +42,7 @@ public final class VacancyExchange {
         if (shard.state() == null || shard.state().buckets().isEmpty()) {
             return;
         }
-        Message notice = outbox.probes().withVacancies(shard.roles().declareVacancies(lanePartitions));
+        Message notice = outbox.probes().withVacancies(roles.declareVacancies(lanePartitions));
         for (NodeId peer : peers) {
             if (shard.state().member(peer).isPresent() && shard.peers().supportsWriteOrder(peer)) {
                 shard.send(peer, notice);
@@ -52,7 +55,7 @@ public final class VacancyExchange {
         if (shard.state() != null
                 && shard.peers().isConnected(peer)
                 && Long.valueOf(incarnation).equals(shard.peerIncarnations().get(peer))) {
-            shard.roles().onVacancies(incarnation, notice, lanePartitions);
+            roles.onVacancies(incarnation, notice, lanePartitions);
         }
     }
 }

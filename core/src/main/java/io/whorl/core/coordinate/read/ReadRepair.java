@@ -70,7 +70,7 @@ record ReadRepair(ShardContext shard, RequestParameters params) {
     }
 
     private void merge(Replica replica, Record merged) {
-        if (shard.subtotalGrants().mayStoreRead(replica, params.key(), merged)
+        if (shard.readRepairFilter().mayStoreRead(replica, params.key(), merged)
                 && replica.receive(List.of(new IncomingRecord(params.key(), merged, DotSet.empty())))) {
             shard.meters().add(Counter.READ_REPAIRS);
         }

@@ -51,6 +51,7 @@ public final class BatchPut extends WriteStep {
 
     private BatchPut(
             ShardContext shard,
+            WriteOrder order,
             Replica replica,
             RequestParameters params,
             List<KeyedMutation> writes,
@@ -58,7 +59,7 @@ public final class BatchPut extends WriteStep {
             Map<ByteKey, DotSet> replaced,
             DotSet earlierDots,
             Replication replication) {
-        super(shard, replica, params, replication);
+        super(shard, order, replica, params, replication);
         this.writes = writes;
         this.minTimestamp = minTimestamp;
         this.replaced = replaced;
@@ -75,6 +76,7 @@ public final class BatchPut extends WriteStep {
      */
     public static void begin(
             ShardContext shard,
+            WriteOrder order,
             Replica replica,
             RequestParameters params,
             List<KeyedMutation> writes,
@@ -82,14 +84,15 @@ public final class BatchPut extends WriteStep {
             Callback<WriteResult> callback) {
         PlantedBugs bugs = shard.bugs();
         if (bugs.has(PlantedBug.BATCH_IN_STEPS)) {
-            new PlantedBatchInSteps(shard, replica, params, floor).begin(writes, callback);
+            new PlantedBatchInSteps(shard, order, replica, params, floor).begin(writes, callback);
             return;
         }
-        beginAtomically(shard, replica, params, writes, floor, callback);
+        beginAtomically(shard, order, replica, params, writes, floor, callback);
     }
 
     static void beginAtomically(
             ShardContext shard,
+            WriteOrder order,
             Replica replica,
             RequestParameters params,
             List<KeyedMutation> writes,
@@ -100,10 +103,10 @@ public final class BatchPut extends WriteStep {
                 .filter(keyed -> keyed.write().isDelete())
                 .map(KeyedMutation::key)
                 .toList();
-        Callback<WriteResult> outcome =
-                deleted.isEmpty() ? callback : shard.updateFences().untilDeleted(replica, deleted, callback);
+        Callback<WriteResult> outcome = deleted.isEmpty() ? callback : order.untilDeleted(replica, deleted, callback);
         BatchPut batch = new BatchPut(
                 shard,
+                order,
                 replica,
                 params,
                 writes,
@@ -168,7 +171,7 @@ public final class BatchPut extends WriteStep {
         if (isFollowUp() || reported.isEmpty()) {
             return Optional.empty();
         }
-        return shard.roles().isInUse(params) && !sparesReportedValue() ? removals() : followUp(this::rewrite);
+        return order.hasUpdates(params) && !sparesReportedValue() ? removals() : followUp(this::rewrite);
     }
 
     @Override
@@ -213,6 +216,7 @@ public final class BatchPut extends WriteStep {
         reported.forEach((key, reports) -> histories.put(key, reports.history()));
         return new BatchPut(
                 shard,
+                order,
                 current,
                 params,
                 writes,
@@ -234,7 +238,7 @@ public final class BatchPut extends WriteStep {
     }
 
     @Override
-    String subject() {
+    protected String subject() {
         return "the batch";
     }
 

@@ -52,9 +52,4 @@ final class BatchRemovals implements Callback<WriteResult> {
             caller.onFailure(failure);
         }
     }
-
-    @Override
-    public boolean isAwaited() {
-        return caller.isAwaited();
-    }
 }

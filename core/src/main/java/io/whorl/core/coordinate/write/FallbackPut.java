@@ -60,17 +60,11 @@ final class FallbackPut implements LocalWrite {
             return;
         }
         if (write.untrusted()) {
-            UntrustedContext.verify(shard, params, write, new Callback<>() {
-                @Override
-                public void onSuccess(Mutation verified) {
-                    begin(shard, params, verified, callback);
-                }
-
-                @Override
-                public void onFailure(Failure failure) {
-                    callback.onFailure(failure);
-                }
-            });
+            UntrustedContext.verify(
+                    shard,
+                    params,
+                    write,
+                    Callback.of(verified -> begin(shard, params, verified, callback), callback::onFailure));
             return;
         }
         FallbackPut put = new FallbackPut(shard, params, callback);

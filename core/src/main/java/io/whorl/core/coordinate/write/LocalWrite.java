@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** The coordinator's own copy of a write, as {@link Replication} sees it: a record in its replica, or hints. */
-sealed interface LocalWrite permits WriteStep, FallbackPut {
+public interface LocalWrite {
 
     /** A write that has to follow an acknowledged one before the caller is notified. */
     interface FollowUp extends Consumer<Callback<WriteResult>> {}
@@ -24,23 +24,10 @@ sealed interface LocalWrite permits WriteStep, FallbackPut {
      */
     List<NodeId> storeAgain(WritePlan plan, WritePayload payload);
 
-    /** Returns true if the write removes every value of a key, including those that its coordinator lacks. */
-    default boolean deletesAll() {
-        return false;
+    /** Returns the reports that the write needs beyond those of its quorum. */
+    default ExpectedReports expectedReports() {
+        return ExpectedReports.NONE;
     }
-
-    /** Returns true if the write has no context, and so removes the results of concurrent updates. */
-    default boolean supersedesUpdates() {
-        return false;
-    }
-
-    /** Returns true if a replica has reported a value that a put spares, unless it is the result of an update. */
-    default boolean sparesReportedValue() {
-        return false;
-    }
-
-    /** Removes the results of concurrent updates that a replica reports after the write has been decided. */
-    default void onLateReport(ReplicaMessage.AcknowledgeAll report) {}
 
     /** Receives an acknowledgement that arrives before the write is decided. It may carry a replica's report. */
     default void onAcknowledgement(ReplicaMessage acknowledgement) {}

@@ -6,7 +6,6 @@ import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.spi.Lane;
@@ -16,38 +15,28 @@ import java.util.List;
  * The planted bug {@link PlantedBug#BATCH_IN_STEPS}: each write of a batch is stored and replicated on its own, once
  * the one before it has been acknowledged. A reader can then see a part of the batch.
  */
-record PlantedBatchInSteps(ShardContext shard, Replica replica, RequestParameters params, long floor) {
+record PlantedBatchInSteps(
+        ShardContext shard, WriteOrder order, Replica replica, RequestParameters params, long floor) {
 
     void begin(List<KeyedMutation> writes, Callback<WriteResult> callback) {
         if (writes.size() <= 1) {
-            BatchPut.beginAtomically(shard, replica, params, writes, floor, callback);
+            BatchPut.beginAtomically(shard, order, replica, params, writes, floor, callback);
             return;
         }
         Lane.Trace trace = shard.lane().trace();
-        begin(writes.subList(0, 1), new Callback<>() {
-            @Override
-            public void onSuccess(WriteResult first) {
-                trace.run(() -> beginRest(first, writes.subList(1, writes.size()), callback));
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                callback.onFailure(failure);
-            }
-        });
+        begin(
+                writes.subList(0, 1),
+                Callback.of(
+                        first -> trace.run(() -> beginRest(first, writes.subList(1, writes.size()), callback)),
+                        callback::onFailure));
     }
 
     private void beginRest(WriteResult first, List<KeyedMutation> remaining, Callback<WriteResult> callback) {
-        begin(remaining, new Callback<>() {
-            @Override
-            public void onSuccess(WriteResult rest) {
-                callback.onSuccess(new WriteResult(first.history().join(rest.history()), rest.timestamp()));
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                callback.onFailure(failure.withOutcome(Outcome.UNKNOWN));
-            }
-        });
+        begin(
+                remaining,
+                Callback.of(
+                        rest -> callback.onSuccess(
+                                new WriteResult(first.history().join(rest.history()), rest.timestamp())),
+                        failure -> callback.onFailure(failure.withOutcome(Outcome.UNKNOWN))));
     }
 }

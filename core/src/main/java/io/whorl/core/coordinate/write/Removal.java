@@ -7,7 +7,6 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.write.WritePayload.RecordPayload;
 import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.replica.IncomingRecord;
@@ -31,15 +30,10 @@ final class Removal extends WriteStep {
 
     private static final WriteResult NO_RESULT = new WriteResult(DotSet.empty(), 0);
 
-    private static final Callback<WriteResult> NO_CALLER = new Callback<>() {
-        @Override
-        public void onSuccess(WriteResult result) {}
-
-        @Override
-        public void onFailure(Failure failure) {
-            LOG.debug("The result of an update may remain as the sibling of a concurrent put: {}", failure.detail());
-        }
-    };
+    private static final Callback<WriteResult> NO_CALLER = Callback.of(
+            result -> {},
+            failure -> LOG.debug(
+                    "The result of an update may remain as the sibling of a concurrent put: {}", failure.detail()));
 
     private final RemovalTarget target;
     private final Dot previousDot;
@@ -64,7 +58,7 @@ final class Removal extends WriteStep {
             Dot previousDot,
             WriteResult previousResult,
             Callback<WriteResult> callback) {
-        super(previous.shard, replica, params, previous.replication.next(params, callback));
+        super(previous.shard, previous.order, replica, params, previous.replication.next(params, callback));
         this.continuesDelete = continuesDelete;
         this.isOfBatch = previous instanceof BatchPut || (previous instanceof Removal removal && removal.isOfBatch);
         this.target = previous.supersedesUpdates()
@@ -162,11 +156,6 @@ final class Removal extends WriteStep {
         return copies.isEmpty()
                 ? Optional.empty()
                 : after(this, target.withDots(written.history()).withDots(copies), written.dot(), result);
-    }
-
-    @Override
-    String subject() {
-        return "the write";
     }
 
     @Override

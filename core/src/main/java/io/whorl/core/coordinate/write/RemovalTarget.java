@@ -14,7 +14,7 @@ import java.util.Set;
  * @param successor a filled record with the values that have replaced the removed ones, or an empty one. It is stored
  *     and sent with the removal, so that a replica which lacks those values does not take the key for deleted
  */
-record RemovalTarget(DotSet dots, Set<Long> timestamps, DotSet spared, Record successor) {
+public record RemovalTarget(DotSet dots, Set<Long> timestamps, DotSet spared, Record successor) {
 
     /** A target without a successor. */
     RemovalTarget(DotSet dots, Set<Long> timestamps, DotSet spared) {

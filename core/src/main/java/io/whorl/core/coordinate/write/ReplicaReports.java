@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * The records that replicas have reported with their acknowledgements of a write, and what they imply. See the package
  * documentation.
  */
-final class ReplicaReports {
+public final class ReplicaReports {
     private final List<Record> reports = new ArrayList<>(1);
 
     /** The results of concurrent updates, which the write removes whatever their timestamps, and what they have replaced. */
@@ -111,14 +111,14 @@ final class ReplicaReports {
      * Returns the report of a replica that had seen the touched value, and had neither it nor a copy when it learned of
      * the touch.
      */
-    Optional<Record> showingRemoved(Dot touched, long timestamp) {
+    public Optional<Record> showingRemoved(Dot touched, long timestamp) {
         return reports.stream()
                 .filter(report -> report.history().contains(touched) && !report.hasTimestamp(timestamp))
                 .findFirst();
     }
 
     /** Returns the dots of the reported values that match. */
-    DotSet dots(Predicate<Sibling> matches) {
+    public DotSet dots(Predicate<Sibling> matches) {
         DotSetBuilder dots = DotSet.builder();
         for (Record report : reports) {
             report.siblings().stream().filter(matches).forEach(sibling -> dots.add(sibling.dot()));

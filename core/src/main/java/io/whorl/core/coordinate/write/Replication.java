@@ -10,9 +10,9 @@ import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
-import io.whorl.core.coordinate.UpdateFences;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.write.WritePlan.WriteMode;
+import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
@@ -56,8 +56,8 @@ import java.util.function.Predicate;
  * </pre>
  *
  * <p>The caller is notified as soon as the tally is decided. The rest continues in the background unless the shard is
- * busy, so a hint is also stored for a replica node whose acknowledgement the caller did not need. A delete without a
- * context first {@linkplain #awaitsUpdateCoordinator waits for the coordinator of updates}.
+ * busy, so a hint is also stored for a replica node whose acknowledgement the caller did not need. Only
+ * {@link ExpectedReports} can make the caller wait for more than the quorum.
  *
  * <p>Why it is safe:
  *
@@ -74,7 +74,7 @@ import java.util.function.Predicate;
  * <p>Source: docs/internals/replication.md, "Sloppy quorum and hinted handoff"; docs/internals/cluster.md, "Moving a slot"; Dynamo, SOSP 2007,
  * section 4.6.
  */
-final class Replication implements InFlightRequest, RequestCompletion.DeadlineListener {
+public final class Replication implements InFlightRequest, RequestCompletion.DeadlineListener {
     /** A node is overdue after this multiple of its usual latency. */
     private static final int OVERDUE_LATENCY_FACTOR = 4;
 
@@ -104,6 +104,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     private LocalWrite localWrite;
     private WritePayload payload;
     private WriteResult result;
+    private ExpectedReports expected = ExpectedReports.NONE;
 
     // Replaced when the slots change.
     private long number;
@@ -113,17 +114,8 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     private Lane.Timer overdueTimer;
     private boolean fallbackWasOverdue;
 
-    /** Null until the write has to wait for a report. */
-    private ReportWait reportWait;
-
-    /** Whether a report that arrives after the quorum is still acted on. */
-    private boolean acceptsLateReports;
-
     /** The replica nodes that were overloaded and wait for a retry; null if there are none. */
     private List<NodeId> overloaded;
-
-    /** The nodes to which a delete could not be sent; null if there are none. */
-    private List<NodeId> unreached;
 
     private long backoffNanos;
     private String lastRejection = "";
@@ -137,7 +129,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
      */
     private long quorumSequence;
 
-    Replication(ShardContext shard, RequestParameters params, WriteMode mode, Callback<WriteResult> callback) {
+    public Replication(ShardContext shard, RequestParameters params, WriteMode mode, Callback<WriteResult> callback) {
         this.shard = shard;
         this.params = params;
         this.completion = new RequestCompletion<>(shard, callback);
@@ -156,8 +148,27 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     }
 
     /** Returns the current plan. */
-    WritePlan plan() {
+    public WritePlan plan() {
         return plan;
+    }
+
+    /** Returns the count for the current plan. */
+    public SlotTally tally() {
+        return tally;
+    }
+
+    /** Returns when this step of the write began. */
+    public long startedAt() {
+        return startedAt;
+    }
+
+    /** Returns when the first step of the write began. */
+    public long writeStartedAt() {
+        return writeStartedAt;
+    }
+
+    public boolean isCallerNotified() {
+        return completion.isCallerNotified();
     }
 
     /** Returns the filled record with the value that this step has stored for a key, or an empty one if it has deleted the key. */
@@ -174,21 +185,21 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     }
 
     /** Fails a write that was not stored. */
-    void reject(Failure failure) {
+    public void reject(Failure failure) {
         deregister();
         completion.fail(failure);
     }
 
     /** Completes an update or a touch that was not stored because the key has changed since the caller read it. */
-    void completeUnwritten(Record current) {
+    public void completeUnwritten(Record current) {
         deregister();
         completion.succeed(WriteResult.notApplied(current));
     }
 
     /** Drops a write that was not stored, without notifying the caller. Another coordinator takes it over. */
-    void cancel() {
+    public void cancel(WriteOrder order) {
         deregister();
-        completion.handOver(shard.updateFences()::onCancelled);
+        completion.handOver(order::onCancelled);
     }
 
     /**
@@ -201,6 +212,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         this.localWrite = localWrite;
         this.payload = payload;
         this.result = result;
+        this.expected = localWrite.expectedReports();
         if (phase == ReplicationPhase.FINISHED) {
             return; // The write timed out while it was being stored. Anti-entropy delivers it to the other replicas.
         }
@@ -264,29 +276,26 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         if (sent == SendResult.SENT) {
             return true;
         }
-        if (sent == SendResult.FULL ? mayRetry(node) : expectsReportFrom(node)) {
+        if (sent == SendResult.FULL ? mayRetry(node) : expected.isExpectedFrom(node)) {
             retryLater(node);
         } else {
             // The node may have begun to close since the quorum was computed.
             tally.requireAtMost(params.writeQuorum(shard));
             tally.fail(node);
-            if (localWrite.deletesAll()) {
-                unreached = unreached == null ? new ArrayList<>(1) : unreached;
-                unreached.add(node);
-            }
+            expected.onUnreached(node);
         }
         return false;
     }
 
-    /** A node that has connected since the delete was sent may already be adding to the counter. */
-    private void sendToReturnedNodes() {
-        for (NodeId node : unreached == null ? List.<NodeId>of() : List.copyOf(unreached)) {
-            if (expectsReportFrom(node) && !tally.hasAcknowledged(node)) {
-                unreached.remove(node);
-                tally.askAgain(node);
-                send(node, replicateMessage());
-            }
-        }
+    /** Sends the write to a replica node that it has failed to reach. */
+    public void askAgain(NodeId node) {
+        tally.askAgain(node);
+        send(node, replicateMessage());
+    }
+
+    /** Repeats the message to a node whose response may have been lost. */
+    public void resend(NodeId node) {
+        shard.send(node, inFormFor(node, replicateMessage()));
     }
 
     private ReplicaMessage replicateMessage() {
@@ -345,12 +354,11 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         if (quorumSequence != 0 && !shard.peers().isDistant(from)) {
             shard.lagThrottle().onLateAcknowledgement(from, quorumSequence);
         }
-        if (payload instanceof WritePayload.CrossZonePayload crossZone
-                && response instanceof ReplicaMessage.Acknowledge report
+        if (response instanceof ReplicaMessage.Acknowledge report
                 && report.record() != null
                 && !completion.isCallerNotified()) {
             long attempt = number;
-            crossZone.reports().add(from, () -> {
+            payload.countReport(from, () -> {
                 if (attempt == number && phase != ReplicationPhase.FINISHED) {
                     onAcknowledgement(from, report);
                 }
@@ -365,11 +373,8 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         if (!completion.isCallerNotified()) {
             // A value that is reported after the write is decided may be newer than the write.
             localWrite.onAcknowledgement(acknowledgement);
-        } else if (acknowledgement instanceof ReplicaMessage.AcknowledgeAll report
-                && mayActOnLateReport()
-                && plan.slots().isReader(from)
-                && tally.isOutstanding(from)) {
-            localWrite.onLateReport(report);
+        } else {
+            expected.onLateAcknowledgement(from, acknowledgement);
         }
         onAcknowledged(from);
     }
@@ -422,8 +427,8 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
             return false;
         }
         return phase == ReplicationPhase.STORING
-                || (reportWait != null && !completion.isCallerNotified())
-                || (shard.now() - startedAt < UpdateFences.MAX_FENCE_NANOS
+                || (expected.hasWaited() && !completion.isCallerNotified())
+                || (shard.now() - startedAt < PeerMonitor.PRESUMED_DOWN_NANOS
                         && plan.slots().readers().stream()
                                 .anyMatch(node -> tally.isOutstanding(node)
                                         && !shard.peers().mayPassOver(node, Stake.ORDER)));
@@ -445,7 +450,8 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         }
     }
 
-    private long overdueNanos(List<NodeId> nodes) {
+    /** Returns the time after which the slowest of the nodes is overdue. */
+    public long overdueNanos(List<NodeId> nodes) {
         long latency = 0;
         for (int i = 0; i < nodes.size(); i++) {
             latency = Math.max(latency, shard.peers().monitor().usualNanos(nodes.get(i)));
@@ -482,7 +488,7 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     /** An overloaded replica node is retried as long as its response is needed. An overloaded fallback node has failed. */
     private boolean mayRetry(NodeId node) {
         return completion.isCallerNotified()
-                ? expectsReportFrom(node)
+                ? expected.isExpectedFrom(node)
                 : plan.slots().isWriter(node);
     }
 
@@ -568,14 +574,14 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     // ---- the outcome, and FINISHED
 
     /** Notifies the caller if the tally is decided, and finishes if there is nothing left to wait for. */
-    private void decide() {
+    public void decide() {
         QuorumVerdict verdict = completion.isCallerNotified() ? QuorumVerdict.WAITING : plan.verdict(tally);
         if (verdict == QuorumVerdict.SATISFIED && lacksReports()) {
             if (phase != ReplicationPhase.AWAITING_EPOCH && !reportQuorum.isPossible(tally)) {
                 completion.fail(RequestFailures.unfinished(
                         tally.required(), "the write", "the replicas of the partition changed meanwhile"));
             }
-        } else if (verdict == QuorumVerdict.SATISFIED && !awaitsUpdateCoordinator()) {
+        } else if (verdict == QuorumVerdict.SATISFIED && expected.tryReleaseCaller()) {
             onQuorum();
         } else if (verdict == QuorumVerdict.IMPOSSIBLE && phase != ReplicationPhase.AWAITING_EPOCH) {
             completion.fail(plan.quorumFailure(tally, lastRejection));
@@ -583,9 +589,9 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
         if (!completion.isCallerNotified()) {
             return;
         }
-        if (tally.allResponded() || (plan.isComplete(tally) && !awaitsLateReport())) {
+        if (tally.allResponded() || (plan.isComplete(tally) && !expected.awaitsLateReport(false))) {
             finish(true);
-        } else if (shard.requests().isBusy() && !(shard.roles().isInUse(params) && awaitsLateReport())) {
+        } else if (shard.requests().isBusy() && !expected.awaitsLateReport(true)) {
             shard.meters().add(Counter.BACKGROUND_REPLICATIONS_SHED);
             finish(false);
         }
@@ -598,84 +604,12 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
                 && !(plan.mode() == WriteMode.REPLICAS && tally.reliesOnFallbacks());
     }
 
-    /**
-     * Returns true if the caller still has to wait for {@link CoordinatorReports}. A delete always does, because a result that
-     * it has missed looks like a new value. A put waits if it has met a concurrent write, or could not act on a late
-     * report. It also waits briefly if its replica has updates, so that the next read finds no result of the old value.
-     */
-    private boolean awaitsUpdateCoordinator() {
-        boolean mayWait = localWrite.deletesAll()
-                || (localWrite.supersedesUpdates()
-                        && (needsTimelyReport() || shard.roles().isInUse(params)));
-        if (!mayWait) {
-            return false;
-        }
-        sendToReturnedNodes();
-        for (NodeId node : CoordinatorReports.awaited(shard, params, writeStartedAt, tally)) {
-            if (keepsWaitingFor(node)) {
-                if (reportWait.tryResend()) {
-                    shard.send(node, inFormFor(node, replicateMessage()));
-                }
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private boolean needsTimelyReport() {
-        return localWrite.sparesReportedValue() || tally.reliesOnFallbacks();
-    }
-
-    private boolean keepsWaitingFor(NodeId node) {
-        if (localWrite.deletesAll()) {
-            return reportWait().continuesForDelete(node, params.deadlineNanos());
-        }
-        long overdueNanos = overdueNanos(List.of(node));
-        return needsTimelyReport()
-                ? reportWait().continuesForPut(node, overdueNanos)
-                : reportWait().continuesBriefly(node, overdueNanos);
-    }
-
-    private ReportWait reportWait() {
-        if (reportWait == null) {
-            reportWait = new ReportWait(shard, startedAt, () -> {
-                if (phase != ReplicationPhase.FINISHED) {
-                    decide();
-                }
-            });
-        }
-        return reportWait;
-    }
-
-    private boolean expectsReportFrom(NodeId node) {
-        boolean mayAct = completion.isCallerNotified()
-                ? mayActOnLateReport()
-                : localWrite.deletesAll() || localWrite.supersedesUpdates();
-        return mayAct && CoordinatorReports.isExpectedFrom(shard, params, writeStartedAt, node);
-    }
-
-    private boolean awaitsLateReport() {
-        return mayActOnLateReport()
-                && !CoordinatorReports.awaited(shard, params, writeStartedAt, tally)
-                        .isEmpty();
-    }
-
-    /** A much later report may come from across a network partition, where updates have read only fallback nodes. */
-    private boolean mayActOnLateReport() {
-        return acceptsLateReports
-                && (shard.now() - startedAt < ReportWait.MAX_REPORT_NANOS
-                        || params.keySlots(shard).fallbacks().isEmpty());
-    }
-
     private void onQuorum() {
-        if (reportWait != null) {
-            reportWait.cancel();
-        }
+
         if (tally.reliesOnFallbacks()) {
             shard.meters().add(Counter.WRITES_WITH_FALLBACKS);
         }
         quorumSequence = shard.lagThrottle().onQuorum();
-        acceptsLateReports = localWrite.supersedesUpdates() && CoordinatorReports.mayComeLate(plan, tally);
         Optional<LocalWrite.FollowUp> followUp = localWrite.followUp();
         if (followUp.isPresent()) {
             completion.handOver(followUp.get());
@@ -688,9 +622,9 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
     public void onDeadline() {
         finish(true);
         completion.fail(
-                reportWait == null
-                        ? plan.timeoutFailure(tally)
-                        : RequestFailures.unconfirmedByCoordinator(tally.acknowledged(), tally.required()));
+                expected.hasWaited()
+                        ? RequestFailures.unconfirmedByCoordinator(tally.acknowledged(), tally.required())
+                        : plan.timeoutFailure(tally));
     }
 
     @Override
@@ -725,6 +659,10 @@ final class Replication implements InFlightRequest, RequestCompletion.DeadlineLi
                 shard.onMissedWrite(writer, params.replicaId());
             }
         }
+    }
+
+    public boolean isFinished() {
+        return phase == ReplicationPhase.FINISHED;
     }
 
     private void deregister() {

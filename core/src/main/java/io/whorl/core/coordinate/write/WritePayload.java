@@ -1,9 +1,7 @@
 package io.whorl.core.coordinate.write;
 
 import io.whorl.core.coordinate.RequestParameters;
-import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.AcknowledgementContent;
-import io.whorl.core.message.CrossZoneMessage.CrossZoneReplicate;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.LocalWriteResult;
@@ -18,7 +16,7 @@ import java.util.List;
 /**
  * What a coordinator has stored, and now sends to the other nodes: the record of one key, or the records of a batch.
  */
-sealed interface WritePayload {
+public interface WritePayload {
 
     /** Returns the message that asks a replica node to merge the payload. */
     ReplicaMessage replicateMessage(long number, RequestParameters params, long timeoutNanos);
@@ -39,6 +37,11 @@ sealed interface WritePayload {
 
     /** Returns true if replicas are to report what they held when they first learned of the write. */
     boolean asksForFirstReport();
+
+    /** Runs the task that counts an acknowledgement with a report, now or later. */
+    default void countReport(NodeId reporter, Runnable count) {
+        count.run();
+    }
 
     /**
      * The record of one key.
@@ -93,48 +96,6 @@ sealed interface WritePayload {
         @Override
         public RecordExcerpt hint() {
             return excerpt;
-        }
-    }
-
-    /**
-     * The record of a write whose {@linkplain RequestParameters#origin origin} counts the acknowledgements too.
-     *
-     * @param result the response that the origin gets if the write needs no second step
-     */
-    record CrossZonePayload(
-            ShardContext shard, RecordPayload payload, ReplicaMessage.ForwardDone result, DeferredReports reports)
-            implements WritePayload {
-
-        @Override
-        public ReplicaMessage replicateMessage(long number, RequestParameters params, long timeoutNanos) {
-            ReplicaMessage.Replicate replicate = payload.replicateMessage(number, params, timeoutNanos);
-            for (NodeId writer : params.slots(shard).writers()) {
-                if (shard.isReachable(writer) && !shard.peers().supportsCrossZoneWrites(writer)) {
-                    return replicate;
-                }
-            }
-            return new CrossZoneReplicate(
-                    replicate, params.origin().node(), params.origin().incarnation(), result);
-        }
-
-        @Override
-        public List<IncomingRecord> arrivals(RequestParameters params) {
-            return payload.arrivals(params);
-        }
-
-        @Override
-        public RecordExcerpt hint() {
-            return payload.hint();
-        }
-
-        @Override
-        public DotSet announced() {
-            return payload.announced();
-        }
-
-        @Override
-        public boolean asksForFirstReport() {
-            return payload.asksForFirstReport();
         }
     }
 

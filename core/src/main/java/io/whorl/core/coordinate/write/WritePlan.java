@@ -10,6 +10,7 @@ import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Mutation;
 import io.whorl.core.quorum.QuorumVerdict;
 import io.whorl.core.quorum.SlotTally;
 import io.whorl.core.quorum.ZoneRequirement;
@@ -25,11 +26,11 @@ import java.util.Optional;
  * holds the slots, the quorum requirements, and the fallback nodes that are still unused. {@link Replication} keeps the
  * tally, and asks the plan what the tally means.
  */
-final class WritePlan {
+public final class WritePlan {
     private static final String SUBJECT = "the write";
 
     /** Which nodes get a write, and which of them must acknowledge it. */
-    enum WriteMode {
+    public enum WriteMode {
         /**
          * All replica nodes get the write, even after the quorum is reached. Fallback nodes may fill the slots of those
          * that fail.
@@ -43,7 +44,12 @@ final class WritePlan {
         REPLICA_QUORUM,
 
         /** Only fallback nodes get the write, as many as the quorum demands. */
-        HINTS
+        HINTS;
+
+        /** Returns the mode in which a replica node coordinates the write. */
+        public static WriteMode of(Mutation write) {
+            return write.needsReplicaQuorum() ? REPLICA_QUORUM : REPLICAS;
+        }
     }
 
     private final ShardContext shard;
@@ -60,7 +66,7 @@ final class WritePlan {
     private List<NodeId> unusedFallbacks;
 
     /** Plans a write by the shard's current cluster state. */
-    WritePlan(ShardContext shard, RequestParameters params, WriteMode mode) {
+    public WritePlan(ShardContext shard, RequestParameters params, WriteMode mode) {
         this.shard = shard;
         this.params = params;
         this.mode = mode;
@@ -92,17 +98,17 @@ final class WritePlan {
         return mode;
     }
 
-    ReplicaSlots slots() {
+    public ReplicaSlots slots() {
         return keySlots.slots();
     }
 
     /** Returns the epoch in which the slots last changed. A later change requires a new plan. */
-    long slotsEpoch() {
+    public long slotsEpoch() {
         return slotsEpoch;
     }
 
     /** Returns a tally in which no node has been asked yet. */
-    SlotTally newTally() {
+    public SlotTally newTally() {
         int required = params.writeQuorum(shard);
         PlantedBugs bugs = shard.bugs();
         if (bugs.has(PlantedBug.MOVING_SLOT_ACKNOWLEDGED_BY_ONE)) {
@@ -230,7 +236,7 @@ final class WritePlan {
     // ---- the outcome
 
     /** Returns whether the write has reached its quorum, never will, or still may. */
-    QuorumVerdict verdict(SlotTally tally) {
+    public QuorumVerdict verdict(SlotTally tally) {
         QuorumVerdict verdict = verdictWithFallbacks(tally);
         if (verdict == QuorumVerdict.IMPOSSIBLE || !lacksReplicas(tally)) {
             return verdict;

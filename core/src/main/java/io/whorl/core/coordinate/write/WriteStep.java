@@ -26,30 +26,56 @@ import org.slf4j.LoggerFactory;
  * <p>A subclass implements {@link #change}, which changes the replica, and {@link #committed}, which calls
  * {@link #replicate}. This class handles storage failures and changes of the slots.
  */
-abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
-        permits ReplicaPut, BatchPut, Removal, Eviction {
+public abstract class WriteStep implements LocalWrite, GroupCommit.Step {
     private static final Logger LOG = LoggerFactory.getLogger(WriteStep.class);
 
-    final ShardContext shard;
-    final Replica replica;
-    final RequestParameters params;
-    final Replication replication;
+    public final ShardContext shard;
+    public final Replica replica;
+    public final RequestParameters params;
+    public final Replication replication;
+    final WriteOrder order;
 
-    WriteStep(ShardContext shard, Replica replica, RequestParameters params, Replication replication) {
+    protected WriteStep(
+            ShardContext shard, WriteOrder order, Replica replica, RequestParameters params, Replication replication) {
         this.shard = shard;
+        this.order = order;
         this.replica = replica;
         this.params = params;
         this.replication = replication;
     }
 
     /** Returns how error messages refer to the write, for example "the batch". */
-    abstract String subject();
+    protected String subject() {
+        return "the write";
+    }
 
     /**
      * Returns true if an earlier step of the same write has been acknowledged, so that no failure may claim that
      * nothing was applied.
      */
-    abstract boolean isFollowUp();
+    boolean isFollowUp() {
+        return false;
+    }
+
+    /** Returns true if the write removes every value of a key, including those that its coordinator lacks. */
+    public boolean deletesAll() {
+        return false;
+    }
+
+    /** Returns true if the write has no context, and so removes the results of concurrent updates. */
+    public boolean supersedesUpdates() {
+        return false;
+    }
+
+    /** Returns true if a replica has reported a value that a put spares, unless it is the result of an update. */
+    public boolean sparesReportedValue() {
+        return false;
+    }
+
+    @Override
+    public final ExpectedReports expectedReports() {
+        return order.reportsFor(this);
+    }
 
     /** Returns the bytes of the values that the step adds, or -1 if it adds none and so needs no free space. */
     long addedBytes() {
@@ -62,7 +88,7 @@ abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
      * @throws QuarantinedException if this is the first step and the replica cannot be read. Nothing was done and the
      *     callback is not called, so another node may coordinate the write
      */
-    final void start() {
+    protected final void start() {
         replication.start();
         if (!isInTime() || !hasSpace()) {
             return;
@@ -73,7 +99,7 @@ abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
             if (isFollowUp()) {
                 rejected(e);
             } else {
-                replication.cancel();
+                replication.cancel(order);
                 throw e;
             }
         }
@@ -112,7 +138,7 @@ abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
     /**
      * Sends what the step has stored to the other replica nodes. The caller gets the result once the quorum is reached.
      */
-    final void replicate(WritePayload payload, WriteResult result) {
+    public final void replicate(WritePayload payload, WriteResult result) {
         replication.onStored(this, payload, result, shard.selfOnly());
     }
 
@@ -140,7 +166,7 @@ abstract sealed class WriteStep implements LocalWrite, GroupCommit.Step
         });
     }
 
-    @Override
+    /** Removes the results of concurrent updates that a replica reports after the write has been decided. */
     public final void onLateReport(ReplicaMessage.AcknowledgeAll report) {
         report.entries().forEach(entry -> Removal.inBackground(this, entry));
     }

@@ -1,7 +1,7 @@
 /**
  * The coordination of writes.
  *
- * <p>{@link io.whorl.core.coordinate.write.ReplicaPut} coordinates a put, delete, touch or add at a replica node, and
+ * <p>{@link io.whorl.core.coordinate.write.ReplicaPut} coordinates a put or a delete at a replica node, and
  * {@link io.whorl.core.coordinate.write.BatchPut} a batch. Both are a {@code WriteStep}: they change the local replica,
  * and hand the stored {@code WritePayload} to a {@code Replication}, which collects the quorum.
  * {@link io.whorl.core.coordinate.write.WriteForwarder} passes a write to a replica node. If none can be reached,
@@ -58,7 +58,7 @@
  * </ul>
  *
  * <p>A put or delete also removes what the coordinator of updates reports as the result of concurrent updates; see
- * {@link io.whorl.core.coordinate.UpdateFences}. That is the only report on which a put acts after its quorum.
+ * {@link io.whorl.core.coordinate.write.WriteOrder}. That is the only report on which a put acts after its quorum.
  *
  * <p>A removal is an event of its own: it has seen the reported values but not the write, and it creates no value. It
  * has its own dot, so that a replica that misses it can find that out. Its message also carries the record of

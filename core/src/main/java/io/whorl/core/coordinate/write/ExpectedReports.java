@@ -1,0 +1,35 @@
+package io.whorl.core.coordinate.write;
+
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.ring.NodeId;
+
+/** The acknowledgements for which a {@link Replication} continues although it has its quorum. By default, there are none. */
+public interface ExpectedReports {
+    ExpectedReports NONE = new ExpectedReports() {};
+
+    /** Returns true if the write must keep trying to reach the node. */
+    default boolean isExpectedFrom(NodeId node) {
+        return false;
+    }
+
+    /** Called when the write could not be sent to a node. */
+    default void onUnreached(NodeId node) {}
+
+    /** Called when the write has its quorum. Returns false if the caller must wait; {@link Replication#decide} asks again. */
+    default boolean tryReleaseCaller() {
+        return true;
+    }
+
+    /** Returns true if {@link #tryReleaseCaller} has found a report missing. */
+    default boolean hasWaited() {
+        return false;
+    }
+
+    /** Receives an acknowledgement that arrives after the caller has been notified. */
+    default void onLateAcknowledgement(NodeId from, ReplicaMessage acknowledgement) {}
+
+    /** Returns true if such an acknowledgement is still due. A busy shard asks only for those that it cannot do without. */
+    default boolean awaitsLateReport(boolean isBusy) {
+        return false;
+    }
+}

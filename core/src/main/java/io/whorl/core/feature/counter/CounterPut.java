@@ -1,0 +1,91 @@
+package io.whorl.core.feature.counter;
+
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.RequestParameters;
+import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.feature.order.DependentPut;
+import io.whorl.core.feature.order.UpdateOrder;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.replica.IncomingRecord;
+import io.whorl.core.replica.LocalWriteResult;
+import io.whorl.core.replica.QuorumRecord;
+import io.whorl.core.replica.Replica;
+import io.whorl.core.version.CounterRestart;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Record;
+import io.whorl.core.version.Sibling;
+import io.whorl.core.version.Subtotal;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Coordinates an add to a counter.
+ *
+ * <p>An <em>ordered</em> add depends on the adds before it, because it returns the total or keeps the counter's expiry. It is
+ * stored like any other, in the coordinator's own subtotal, so it counts exactly once even if two nodes coordinate at the
+ * same time. The order comes from sending all ordered adds of a counter to one replica node. That node looks at the counter
+ * and writes the add in one step on its lane, so the adds need no condition and no retries, and their quorum reads and
+ * replications overlap.
+ */
+public final class CounterPut extends DependentPut {
+    private final SubtotalClaims claims;
+    private final AddMutation add;
+
+    /** The counter's value after the add, or 0 if the caller has not asked for it. */
+    private long total;
+
+    public CounterPut(
+            UpdateOrder updates,
+            SubtotalClaims claims,
+            Replica replica,
+            RequestParameters params,
+            AddMutation add,
+            QuorumRecord read,
+            Callback<WriteResult> callback) {
+        super(updates, replica, params, add, read, callback);
+        this.claims = claims;
+        this.add = add;
+    }
+
+    @Override
+    public void change() {
+        Record before = current();
+        DotSet granted = claims.take(params);
+        LocalWriteResult stored =
+                replica.add(params.key(), add.isOrderedAdd() ? order(before) : add, minTimestamp, read, granted);
+        written = Optional.of(stored);
+        updates.fences().onAdded(params, before, stored, valueOf(stored));
+    }
+
+    /** Determines the total of an ordered add, and returns the add with its final expiry. */
+    private AddMutation order(Record before) {
+        boolean mayStoreRead = read.isStorable()
+                && mayStore(read.record())
+                && claims.grants().mayStoreRead(replica, params.key(), read.record());
+        if (!replica.current(params.key()).siblingDots().equals(before.siblingDots()) && mayStoreRead) {
+            // The read has found a plain add that another node is still replicating. The next add's read may ask other
+            // replicas and miss it, and would then return a total that this add has returned.
+            replica.receive(List.of(new IncomingRecord(params.key(), read.record(), DotSet.empty())));
+        }
+        Record counter = before;
+        PlantedBugs bugs = shard.bugs();
+        if (bugs.has(PlantedBug.TOTAL_FROM_PRIOR_READ)) {
+            counter = read.isConfirmed() ? read.record() : counter;
+        }
+        List<Sibling> counted = CounterRestart.counted(counter.newestFirst(), read.readAt());
+        boolean keeps = add.keepsExpiry() && !counted.isEmpty();
+        if (bugs.has(PlantedBug.WINDOW_EXTENDED)) {
+            keeps = false;
+        }
+        total = add.returnsTotal() ? Subtotal.total(counted) + add.delta() : 0;
+        return keeps ? add.withExpiry(counted.get(0).expiry()) : add;
+    }
+
+    /** Subtotals are not throttled as siblings are. */
+    @Override
+    protected WriteResult onWritten(LocalWriteResult stored) {
+        return new WriteResult(stored.history(), timestamp, total);
+    }
+}

@@ -1,0 +1,61 @@
+package io.whorl.core.feature.order;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.Dot;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Record;
+import io.whorl.core.version.Sibling;
+import io.whorl.core.version.Subtotal;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class UpdateChainTest {
+    private final Sibling own = subtotal(1, 101, 10);
+    private final Sibling abandoned = subtotal(2, 102, 8);
+    private final Sibling offset = subtotal(3, Subtotal.OFFSET, -8);
+    private final Sibling carry = subtotal(4, Subtotal.CARRY, 8);
+
+    private static Sibling subtotal(long counter, long origin, long sum) {
+        return new Sibling(
+                new Dot(new Actor(1, 0, ActorRole.REPLICA), counter), new Subtotal(origin, sum).toBytes(), counter, 0);
+    }
+
+    private boolean findsLossIn(Sibling... remaining) {
+        UpdateChain chain = new UpdateChain(Record.empty(), DotSet.empty(), own);
+        chain.extend(own, List.of(own, abandoned, offset, carry), false, 0);
+        return chain.hasLostSubtotal(new Record(List.of(remaining), DotSet.empty()));
+    }
+
+    @Test
+    void a_fold_is_not_taken_for_a_delete() {
+        assertThat(findsLossIn(own, abandoned, offset, carry)).isFalse();
+        assertThat(findsLossIn(own, carry)).isFalse();
+    }
+
+    @Test
+    void a_delete_during_a_fold_is_noticed() {
+        assertThat(findsLossIn(own, offset, carry)).isTrue();
+    }
+
+    private static Sibling valueOf(long incarnation, long timestamp) {
+        return new Sibling(new Dot(new Actor(incarnation, 0, ActorRole.REPLICA), 1), new byte[0], timestamp, 0);
+    }
+
+    /** An older release reserves no timestamps for its puts. */
+    @Test
+    void a_put_with_the_timestamp_of_the_result_is_not_taken_for_the_copy_of_a_touch() {
+        Sibling result = valueOf(1, 100);
+        Sibling put = valueOf(2, 100);
+        Sibling copy = valueOf(3, 100);
+        UpdateChain updates = new UpdateChain(Record.empty(), DotSet.empty(), result);
+        updates.extend(result, List.of(), false, 0);
+
+        updates.onPut(put);
+
+        assertThat(updates.latestOf(List.of(put))).isNull();
+        assertThat(updates.latestOf(List.of(put, copy))).isEqualTo(copy);
+    }
+}
