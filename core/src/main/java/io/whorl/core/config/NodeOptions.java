@@ -8,7 +8,6 @@ import io.whorl.api.DurationText;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.handoff.HintOptions;
-import io.whorl.core.keyindex.KeyIndexLimits;
 import io.whorl.core.liveness.LivenessSettings;
 import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.ring.Address;
@@ -17,6 +16,7 @@ import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.SkippedTime;
+import io.whorl.core.store.keyindex.KeyIndexLimits;
 import java.time.Duration;
 import java.util.List;
 

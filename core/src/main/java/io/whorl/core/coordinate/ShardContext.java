@@ -71,7 +71,6 @@ public final class ShardContext implements ReplicaContext {
     private final ReplicationLagThrottle lagThrottle;
     private final BiConsumer<NodeId, ReplicaId> onMissedWrite;
     private final HeldForwards heldForwards = new HeldForwards(this);
-    private final QueryQueue queries;
     private final List<NodeId> selfOnly;
     private final SiblingThrottle siblingThrottle = new SiblingThrottle();
     private final ReadRepairFilter readRepairFilter;
@@ -97,7 +96,6 @@ public final class ShardContext implements ReplicaContext {
         this.node = node;
         this.selfOnly = List.of(node.self);
         this.lane = lane;
-        this.queries = new QueryQueue(lane);
         this.storage = storage;
         this.requests = requests;
         this.lagThrottle = lagThrottle;
@@ -110,10 +108,6 @@ public final class ShardContext implements ReplicaContext {
         return requests;
     }
 
-    /** Returns the queue of the requests that read many replicas. */
-    public QueryQueue queries() {
-        return queries;
-    }
 
     /** Returns the connections to the other nodes, and their health. */
     public PeerNetwork peers() {

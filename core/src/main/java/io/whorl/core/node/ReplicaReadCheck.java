@@ -1,10 +1,10 @@
 package io.whorl.core.node;
 
 import io.whorl.core.coordinate.CoordinatorOptions;
-import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
-import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.feature.register.RegisterPage;
 import io.whorl.core.feature.register.RegisterRange;
+import io.whorl.core.feature.scan.QuorumScan.ScanRange;
+import io.whorl.core.feature.scan.QuorumScan.ScanResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.request.Gateway;

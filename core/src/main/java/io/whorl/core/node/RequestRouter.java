@@ -5,6 +5,7 @@ import io.whorl.core.cluster.ChangeSubmitter;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.RequestFailures;
+import io.whorl.core.feature.index.CandidateGathering;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.Failure;

@@ -7,6 +7,11 @@ import io.whorl.core.message.Message;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
+import io.whorl.core.repair.pacing.CatchUpLimiter;
+import io.whorl.core.repair.pacing.PruningSchedule;
+import io.whorl.core.repair.pacing.RepairRateLimiter;
+import io.whorl.core.repair.pacing.RepairRoundSpacing;
+import io.whorl.core.repair.pacing.RepairThrottle;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.NodeId;
@@ -17,10 +22,8 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -39,7 +42,6 @@ public final class AntiEntropy {
     private final RepairRoundSpacing spacing;
     private final PruningSchedule pruning;
     private final RepairResponder responder;
-    private final SweepScheduler sweeps;
     private final MissedDeletes missedDeletes;
     private final CatchUpLimiter permits;
     private final OtherSources otherSources;
@@ -49,32 +51,25 @@ public final class AntiEntropy {
     private final Map<ReplicaId, Map<NodeId, RepairExchange>> exchanges = new TreeMap<>();
     private final Map<NodeId, PeerRepair> peerRepairs = new TreeMap<>();
     private final Map<NodeId, Long> lastMessageAt = new TreeMap<>();
-    private final ActiveReplicas active =
-            new ActiveReplicas(id -> exchanges.get(id).values(), this::peerRepair);
+    private final ActiveReplicas active = new ActiveReplicas(this::exchanges, this::peerRepair);
 
-    /**
-     * @param requestIds supplies increasing request ids
-     * @param memoryNearlyFull tests whether a node in memory will soon reject writes
-     */
-    public AntiEntropy(
-            ReplicaContext shard, LongSupplier requestIds, RepairSettings settings, BooleanSupplier memoryNearlyFull) {
+    private RoundSweeps sweeps;
+
+    /** @param requestIds supplies increasing request ids */
+    public AntiEntropy(ReplicaContext shard, LongSupplier requestIds, RepairSettings settings) {
         this.shard = shard;
         this.bugs = shard.bugs();
         this.requestIds = requestIds;
         this.settings = settings;
         this.permits = new CatchUpLimiter(shard::execute);
         this.otherSources = new OtherSources(
-                shard,
-                id -> exchanges.get(id).values(),
-                exchange -> peerRepair(exchange.peer()).pullNow(exchange));
+                shard, this::exchanges, exchange -> peerRepair(exchange.peer()).pullNow(exchange));
         this.receiveLimiter = new RepairRateLimiter(settings.bytesPerSecond(), settings.batchBytes());
         this.throttle = new RepairThrottle(
                 shard.lane(), () -> shard.commits().served(), shard::requestsInFlight, settings.batchBytes());
         this.maintenance = new MaintenanceScheduler(shard, throttle, this::isCatchingUp, settings.dotLogLimit());
         this.spacing = new RepairRoundSpacing(() -> shard.commits().served());
         this.pruning = new PruningSchedule(() -> shard.commits().served());
-        this.sweeps = new SweepScheduler(
-                shard, throttle, replicas, id -> exchanges.get(id).values(), this::refresh, memoryNearlyFull);
         this.missedDeletes = new MissedDeletes(
                 shard,
                 requestIds,
@@ -88,6 +83,26 @@ public final class AntiEntropy {
                 settings,
                 throttle,
                 id -> exchanges.getOrDefault(id, Collections.emptyMap()).values());
+    }
+
+    /** Must be called before the first replica is added. */
+    public void setSweeps(RoundSweeps sweeps) {
+        this.sweeps = sweeps;
+    }
+
+    /** Returns the throttle that the lane's background steps share. */
+    public RepairThrottle throttle() {
+        return throttle;
+    }
+
+    /** Returns a copy of the list of open replicas, in order. */
+    public List<LocalReplica> replicas() {
+        return new ArrayList<>(replicas.values());
+    }
+
+    /** Returns an open replica's exchanges with its peers. */
+    public Collection<RepairExchange> exchanges(ReplicaId id) {
+        return exchanges.get(id).values();
     }
 
     /** Adds an opened replica. It has no peers until {@link #setPeers} is called. */
@@ -115,7 +130,7 @@ public final class AntiEntropy {
      * @return false if its peers have reported data for it or a request is in flight, in which case it stays open
      */
     public boolean tryMakeIdle(ReplicaId id) {
-        if (!exchanges.get(id).values().stream().allMatch(RepairExchange::isUntouched)) {
+        if (!exchanges(id).stream().allMatch(RepairExchange::isUntouched)) {
             return false;
         }
         active.remove(replicas.get(id));
@@ -219,13 +234,8 @@ public final class AntiEntropy {
         return unshared;
     }
 
-    /** Returns why expired values stay although space is short; empty if none do. */
-    public Optional<String> sweepObstacle() {
-        return sweeps.obstacle();
-    }
-
     private DotSet seenByPeers(ReplicaId id) {
-        return exchanges.get(id).values().stream()
+        return exchanges(id).stream()
                 .filter(RepairExchange::isPeerReplicaNode)
                 .map(exchange -> exchange.marks().peerSeen())
                 .reduce(DotSet.empty(), DotSet::join);
@@ -290,17 +300,16 @@ public final class AntiEntropy {
         }
         responder.runRound();
         missedDeletes.runRound();
-        boolean busy = sweeps.sweepIfShortOfSpace();
+        boolean busy = sweeps.onRound();
         // Prune all replicas first, because reading a replica flushes the group commit.
         pruning.runRound(
                 active.all().size(),
                 () -> active.all()
                         .forEach(local -> maintenance.prune(
-                                local, exchanges.get(local.replica().id()).values())));
+                                local, exchanges(local.replica().id()))));
         for (LocalReplica local : active.all()) {
-            sweeps.sweepIfOverdue(local);
-            boolean hasWork = sweeps.repeatIfRefused(local) | maintenance.runRound(local);
-            active.onVisited(local, hasWork);
+            boolean hasWork = sweeps.visit(local) | maintenance.runRound(local);
+            active.onVisited(local, hasWork || !sweeps.isSettled(local));
             busy |= hasWork;
         }
         for (PeerRepair peerRepair : peerRepairs.values()) {
@@ -383,7 +392,7 @@ public final class AntiEntropy {
 
     /** Returns the meter for how far this lane's replicas and their peers are apart. */
     public RepairLagMeter lagMeter() {
-        return new RepairLagMeter(shard, active, id -> exchanges.get(id).values());
+        return new RepairLagMeter(shard, active, this::exchanges);
     }
 
     /** Returns the repair status of each replica with each of its peers, in order. */

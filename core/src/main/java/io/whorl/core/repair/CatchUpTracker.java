@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  * after the last reset, or has found nothing to send, within the current incarnations of both nodes. Unsolicited
  * summaries do not count, because they may have been sent before the reset.
  */
-final class CatchUpTracker {
+public final class CatchUpTracker {
     /** A replica that lacks more dots than this is far behind, and publishes an event when it has caught up. */
     private static final long FAR_BEHIND_DOTS = 1_000;
 
@@ -45,7 +45,7 @@ final class CatchUpTracker {
     /**
      * Returns when the replica last caught up, by the lane's clock, or empty if it has not since the last reset.
      */
-    OptionalLong caughtUpAt() {
+    public OptionalLong caughtUpAt() {
         return caughtUp ? OptionalLong.of(caughtUpAt) : OptionalLong.empty();
     }
 

@@ -8,15 +8,13 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSetCodec;
 
 /** One of this lane's replicas, with the repair state that does not depend on a peer. */
-final class LocalReplica {
+public final class LocalReplica {
     private final Replica replica;
     private DotSet hashed = DotSet.empty();
     private long hash;
     private long pushableUpTo;
     private long latest;
     private boolean dropped;
-    private boolean sweepRefused;
-    private boolean sweepHeldBack;
     private boolean wasSettled;
 
     /** Null unless the replica {@linkplain ActiveReplicas rests}. */
@@ -26,13 +24,17 @@ final class LocalReplica {
         this.replica = replica;
     }
 
-    Replica replica() {
+    public Replica replica() {
         return replica;
     }
 
     /** Returns true if the replica takes part in anti-entropy, which a dropped or unreadable one does not. */
-    boolean isRepairable() {
+    public boolean isRepairable() {
         return !dropped && replica.isReadable();
+    }
+
+    public boolean isDropped() {
+        return dropped;
     }
 
     /** Marks the replica as dropped, so that scheduled steps do nothing. */
@@ -40,36 +42,10 @@ final class LocalReplica {
         dropped = true;
     }
 
-    /** Returns true if a sweep has failed because the storage was full, and has not been repeated yet. */
-    boolean isSweepRefused() {
-        return sweepRefused;
-    }
-
-    void setSweepRefused(boolean refused) {
-        sweepRefused = refused;
-        if (refused) {
-            wake();
-        }
-    }
-
-    /** Returns true if the last sweep has left expired counters, because they had not been compared with the peers. */
-    boolean isSweepHeldBack() {
-        return sweepHeldBack;
-    }
-
-    void setSweepHeldBack(boolean heldBack) {
-        sweepHeldBack = heldBack;
-        if (heldBack) {
-            wake();
-        }
-    }
-
-    /** Returns true if the replica has nothing to sync, prune or sweep. An empty one is about to become idle instead. */
+    /** Returns true if the replica has nothing to sync or prune. An empty one is about to become idle instead. */
     boolean isSettled() {
         return replica.health() == ReplicaHealth.HEALTHY
                 && !replica.maintenance().isLogging()
-                && !sweepHeldBack
-                && replica.maintenance().unsweptExpiry() == Long.MAX_VALUE
                 && !replica.seen().isEmpty()
                 && replica.seen().equals(replica.durable());
     }
@@ -84,11 +60,11 @@ final class LocalReplica {
     /** Begins a rest, at whose end the task runs. */
     void rest(Runnable task) {
         onWake = task;
-        replica.maintenance().onNextChange(this::wake);
+        replica.store().onNextChange(this::wake);
     }
 
     /** Ends the rest, if there is one. Must be called whenever the replica's exchanges change. */
-    void wake() {
+    public void wake() {
         wasSettled = false;
         Runnable task = onWake;
         if (task != null) {

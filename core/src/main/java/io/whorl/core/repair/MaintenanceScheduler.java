@@ -1,5 +1,6 @@
 package io.whorl.core.repair;
 
+import io.whorl.core.repair.pacing.RepairThrottle;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.BucketDefinition;
@@ -81,7 +82,7 @@ final class MaintenanceScheduler {
      * records. A stream is cheaper than such a log, so the log is cut to about the size of the replica.
      */
     private long logLimit(Replica replica) {
-        SizeLedger ledger = replica.maintenance().ledger();
+        SizeLedger ledger = replica.store().ledger();
         BucketDefinition bucket = ledger == null
                 ? null
                 : shard.state().bucket(replica.id().bucket()).orElse(null);

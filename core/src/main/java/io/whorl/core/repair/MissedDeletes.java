@@ -2,6 +2,7 @@ package io.whorl.core.repair;
 
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.ScanMessage;
+import io.whorl.core.repair.pacing.RepairThrottle;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;

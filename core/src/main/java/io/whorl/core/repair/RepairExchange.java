@@ -8,6 +8,7 @@ import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Counter;
+import io.whorl.core.repair.pacing.RepairThrottle;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
@@ -46,7 +47,7 @@ import java.util.List;
  * state refers to the current incarnations of both nodes: a restarted peer may have lost data, so the state is reset.
  * {@link PeerRepair} decides when to send requests.
  */
-final class RepairExchange {
+public final class RepairExchange {
 
     /** The number of missing dots above which a pull counts as a large transfer. */
     private static final long MAX_DOTS_OF_SMALL_PULL = 64;
@@ -130,7 +131,7 @@ final class RepairExchange {
         return !peerIsSource;
     }
 
-    boolean isPeerReplicaNode() {
+    public boolean isPeerReplicaNode() {
         return peerIsReplicaNode;
     }
 
@@ -138,7 +139,7 @@ final class RepairExchange {
         return replica;
     }
 
-    Watermarks marks() {
+    public Watermarks marks() {
         return marks;
     }
 
@@ -220,11 +221,11 @@ final class RepairExchange {
         return nearSourceWait.continues(now, settings.timeout(), dotsBehind(), near.receiver.keys());
     }
 
-    NodeId peer() {
+    public NodeId peer() {
         return peer;
     }
 
-    CatchUpTracker catchUp() {
+    public CatchUpTracker catchUp() {
         return catchUp;
     }
 
@@ -251,7 +252,7 @@ final class RepairExchange {
     }
 
     /** Returns true if this replica pulls from the peer, and the peer is one of the current replicas. */
-    boolean isSource() {
+    public boolean isSource() {
         return peerIsSource && peerIsReplicaNode;
     }
 
@@ -395,7 +396,7 @@ final class RepairExchange {
         return pullWanted && (catchUp.isVerifying() || hasMissingDots());
     }
 
-    /** Returns true if this exchange has a stream or a large pull to do, which needs a {@link CatchUpLimiter permit}. */
+    /** Returns true if this exchange has a stream or a large pull to do, which needs a {@code CatchUpLimiter permit}. */
     boolean isCatchingUp() {
         return peerIsSource && (receiver.isOpen() || (pullWanted && dotsBehind() > MAX_DOTS_OF_SMALL_PULL));
     }

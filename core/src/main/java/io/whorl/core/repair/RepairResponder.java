@@ -7,6 +7,8 @@ import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Counter;
+import io.whorl.core.repair.pacing.RepairRateLimiter;
+import io.whorl.core.repair.pacing.RepairThrottle;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;

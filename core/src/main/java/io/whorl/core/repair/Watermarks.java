@@ -6,7 +6,7 @@ import io.whorl.core.version.DotSet;
  * What the current incarnations of two nodes have reported to each other about a shared replica: the local dots
  * that the peer has confirmed, and the dots that the peer is known to have.
  */
-final class Watermarks {
+public final class Watermarks {
     private DotSet confirmedSeen;
     private DotSet confirmedDurable;
     private DotSet sentSeen;
@@ -112,7 +112,7 @@ final class Watermarks {
         }
     }
 
-    DotSet peerSeen() {
+    public DotSet peerSeen() {
         return peerSeen;
     }
 

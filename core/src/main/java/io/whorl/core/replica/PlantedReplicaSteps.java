@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** The wrong algorithms that planted bugs substitute for a replica's steps. None of them runs outside tests. */
-final class PlantedReplicaSteps {
+public final class PlantedReplicaSteps {
     private final Map<ByteKey, Record> lastRead = new TreeMap<>();
 
     /** {@link PlantedBug#FILL_OF_ANOTHER_INSTANT}: returns the record that the previous read of the key found. */
@@ -25,7 +25,7 @@ final class PlantedReplicaSteps {
     }
 
     /** {@link PlantedBug#NEWEST_SWEPT_ALONE}: keeps the older siblings of an expired value. */
-    static List<Sibling> allButNewest(Record stored) {
+    public static List<Sibling> allButNewest(Record stored) {
         return stored.newestFirst().subList(1, stored.siblings().size());
     }
 

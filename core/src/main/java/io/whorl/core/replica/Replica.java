@@ -5,9 +5,6 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
-import io.whorl.core.keyindex.KeyIndexBudget;
-import io.whorl.core.message.CandidatePage;
-import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.Mutation.AddMutation;
@@ -20,6 +17,7 @@ import io.whorl.core.store.LockFreeReader;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.RetirementRules;
 import io.whorl.core.store.health.HealthTracker;
+import io.whorl.core.store.keyindex.KeyIndexBudget;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.store.records.RecordPage;
@@ -46,7 +44,8 @@ import java.util.function.Predicate;
  *
  * <p>The data is in {@code ReplicaStore}. The steps are implemented by {@link KeyWriter} and the other writers, and by
  * {@link RecordMerger}. {@link StepRunner} runs them, and quarantines the replica if something cannot be read.
- * Background work is reached through {@link #repair()} and {@link #maintenance()}.
+ * Background work is reached through {@link #repair()} and {@link #maintenance()}. A feature brings its own steps, and
+ * runs them on {@link #store()} through {@link #steps()}.
  *
  * <p>See docs/internals/replication.md, "The rules" and "Put and delete". {@code ReplicationModel} in {@code io.whorl.model} models the
  * same protocol in a few steps, and explores all their orders.
@@ -92,9 +91,7 @@ public final class Replica implements SyncScheduler.Participant {
         this.merger = new RecordMerger(store, dots, recentMerges, unsettled, bugs);
         StreamMerger streams = new StreamMerger(store, dots, recentMerges, unsettled, bugs);
         this.repair = new ReplicaRepair(store, steps, streams);
-        LogRetention retention = new LogRetention(id, storage);
-        this.maintenance = new ReplicaMaintenance(
-                store, steps, dots, streams, retention, new ExpirySweeper(bucket, store, retention, keyWriter, bugs));
+        this.maintenance = new ReplicaMaintenance(store, steps, dots, streams, new LogRetention(id, storage));
     }
 
     /**
@@ -178,6 +175,15 @@ public final class Replica implements SyncScheduler.Participant {
     /** Returns the background steps. */
     public ReplicaMaintenance maintenance() {
         return maintenance;
+    }
+
+    /** Returns the replica's data. Whatever reads or writes the storage engine must run as one of the {@link #steps()}. */
+    public ReplicaStore store() {
+        return store;
+    }
+
+    public StepRunner steps() {
+        return steps;
     }
 
     // ---- state
@@ -357,11 +363,6 @@ public final class Replica implements SyncScheduler.Participant {
         return steps.callForRequest(() -> store.records().of(keys, maxBytes));
     }
 
-    /** Returns the first entries of a range of an index, or empty if the index is not built here. */
-    public Optional<CandidatePage> candidates(long index, CandidateRange range, int maxBytes) {
-        return steps.callForRequest(() -> store.fieldIndexes().scan(index, range, maxBytes));
-    }
-
     // ---- writes that this replica coordinates
 
     /**
@@ -375,6 +376,11 @@ public final class Replica implements SyncScheduler.Participant {
     /** Coordinates a write: assigns its dot and stores the resulting record. */
     public LocalWriteResult write(byte[] key, Mutation write, long timestamp) {
         return writeWithin(key, write, timestamp, Long.MAX_VALUE).orElseThrow();
+    }
+
+    /** Deletes the values of a key with a dot of this replica, as part of a step that is already running. */
+    public void deleteInStep(byte[] key) {
+        keyWriter.write(key, Mutation.delete(), 0, Long.MAX_VALUE);
     }
 
     /**

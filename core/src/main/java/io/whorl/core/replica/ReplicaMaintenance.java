@@ -1,28 +1,21 @@
 package io.whorl.core.replica;
 
-import io.whorl.core.ring.IndexDefinition;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.health.HealthTracker;
-import io.whorl.core.store.index.ExpiryIndex.DueKey;
-import io.whorl.core.store.index.SizeLedger;
-import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.store.seen.LogRetention;
 import io.whorl.core.store.seen.PruneResult;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
- * The background steps of a replica: recovering and salvaging its data, removing expired values, building indexes,
- * pruning its dot log, and retiring actors. Obtained from {@link Replica#maintenance()}, and used on the replica's lane only.
+ * The background steps of a replica: recovering and salvaging its data, pruning its dot log, and retiring actors.
+ * Obtained from {@link Replica#maintenance()}, and used on the replica's lane only.
  */
 public final class ReplicaMaintenance {
     private final ReplicaStore store;
@@ -31,27 +24,15 @@ public final class ReplicaMaintenance {
     private final DotGenerator dots;
     private final StreamMerger streams;
     private final LogRetention retention;
-    private final ExpirySweeper sweeper;
 
     ReplicaMaintenance(
-            ReplicaStore store,
-            StepRunner steps,
-            DotGenerator dots,
-            StreamMerger streams,
-            LogRetention retention,
-            ExpirySweeper sweeper) {
+            ReplicaStore store, StepRunner steps, DotGenerator dots, StreamMerger streams, LogRetention retention) {
         this.store = store;
         this.healthTracker = store.healthTracker();
         this.steps = steps;
         this.dots = dots;
         this.streams = streams;
         this.retention = retention;
-        this.sweeper = sweeper;
-    }
-
-    /** See {@link ReplicaStore#onNextChange}. */
-    public void onNextChange(Runnable task) {
-        store.onNextChange(task);
     }
 
     // ---- recovery
@@ -139,134 +120,6 @@ public final class ReplicaMaintenance {
      */
     public byte[] scrubLog(byte[] after, int maxBytes) {
         return steps.call(() -> store.log().scrub(after, maxBytes));
-    }
-
-    // ---- expiry
-
-    /**
-     * Removes values that expired more than a minute ago, from at most {@code maxEntries} keys.
-     *
-     * @param now the time in wall milliseconds
-     * @param complete whether this replica has seen everything that its peers are known to have seen
-     * @return true if more keys may be due
-     */
-    public boolean sweep(long now, int maxEntries, boolean complete) {
-        return healthTracker.health() == ReplicaHealth.HEALTHY
-                && steps.call(() -> sweeper.sweep(now, maxEntries, complete));
-    }
-
-    /**
-     * Removes the records whose values have all expired by the given time, without waiting for the minute in which they
-     * are due. Checks at most {@code maxEntries} keys.
-     *
-     * @param from the result of the previous step, or null to begin
-     * @param complete as for {@link #sweep}
-     * @return where to continue, or empty if all keys were checked
-     */
-    public Optional<DueKey> sweepEarly(long expiredBy, DueKey from, int maxEntries, boolean complete) {
-        return healthTracker.health() == ReplicaHealth.HEALTHY
-                ? steps.call(() -> sweeper.sweepEarly(expiredBy, from, maxEntries, complete))
-                : Optional.empty();
-    }
-
-    /** Returns true if a {@link #sweep} of this many keys would find a record that has expired as a whole. */
-    public boolean hasExpiredRecords(long now, int maxKeys) {
-        return steps.call(() -> sweeper.isAnyWholeDue(now, maxKeys));
-    }
-
-    /** Like {@link #hasExpiredRecords}, but also finds the records whose removal a sweep has postponed. */
-    public boolean hasOverdueRecords(long now, int maxKeys) {
-        return steps.call(() -> sweeper.isAnyWholeOverdue(now, maxKeys));
-    }
-
-    /**
-     * Returns the earliest expiry of the values stored or recovered since the last sweep, in wall milliseconds, or
-     * {@code Long.MAX_VALUE} if none expires.
-     */
-    public long unsweptExpiry() {
-        return store.unsweptExpiry();
-    }
-
-    // ---- the size of a replica of a bounded bucket
-
-    /** Returns the replica's size and oldest keys, or null if no ledger is open. */
-    public SizeLedger ledger() {
-        return store.ledger();
-    }
-
-    /** See {@link ReplicaStore#openLedger}. */
-    public void openLedger(SizeLedger.SizeAccount account, boolean empty) {
-        store.openLedger(account, empty);
-    }
-
-    /** See {@link ReplicaStore#closeLedger}. */
-    public void closeLedger() {
-        store.closeLedger();
-    }
-
-    /** Reads about {@code pageBytes} bytes of records into the ledger. */
-    public void survey(int pageBytes) {
-        steps.run(() -> store.ledger().survey(pageBytes));
-    }
-
-    // ---- indexes on fields
-
-    /** Adopts the bucket's current indexes. An unreadable replica loads them after its salvage. */
-    public void defineIndexes(List<IndexDefinition> definitions) {
-        if (store.fieldIndexes().define(definitions) && healthTracker.isReadable()) {
-            steps.run(store.fieldIndexes()::load);
-        }
-    }
-
-    /** Registers the task that runs whenever an index finds no term in a value. */
-    public void onValueWithoutTerm(Runnable task) {
-        store.fieldIndexes().onValueWithoutTerm(task);
-    }
-
-    /** Passes on the indexes that have left out content of their fields since the replica was opened. */
-    public void forEachIndexWithSkippedContent(Consumer<IndexDefinition> action) {
-        store.fieldIndexes().forEachWithSkippedContent(action);
-    }
-
-    /** Returns the number of indexes whose build is not finished. */
-    public int unbuiltIndexes() {
-        return store.fieldIndexes().unbuilt();
-    }
-
-    /**
-     * Adds the next records, up to about {@code maxBytes} bytes, to an unbuilt index. Returns false if there is no space.
-     *
-     * @param onMissed receives the number of the index for each value that has no term
-     */
-    public boolean buildIndex(int maxRecords, int maxBytes, LongConsumer onMissed) {
-        if (!store.fieldIndexes().hasSpaceToBuild()) {
-            return false;
-        }
-        steps.run(() -> store.fieldIndexes().build(maxRecords, maxBytes, onMissed));
-        store.changed();
-        return true;
-    }
-
-    /** Returns the heap size of the filters with which the indexes rule out terms. */
-    public long termFilterBytes() {
-        return store.fieldIndexes().filterBytes();
-    }
-
-    /** Returns true if {@link #fillTermFilter} has work to do. */
-    public boolean needsTermFilter(long availableBytes) {
-        return store.fieldIndexes().needsFilter(availableBytes);
-    }
-
-    /** Adds the next entries of an index to its filter. The filters may grow by {@code availableBytes}. */
-    public void fillTermFilter(int maxEntries, int maxBytes, long availableBytes) {
-        steps.run(() -> store.fieldIndexes().fillFilter(maxEntries, maxBytes, availableBytes));
-    }
-
-    /** Erases the entries of the indexes that were dropped. */
-    public void removeDroppedIndexes() {
-        if (store.fieldIndexes().mayHaveDropped()) {
-            steps.run(store.fieldIndexes()::removeDropped);
-        }
     }
 
     // ---- the dot log and stripped contexts

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  *       Any other step flushes that commit first, so that it sees nothing that is not stored.
  * </ul>
  */
-final class StepRunner implements GroupCommit.StagedState {
+public final class StepRunner implements GroupCommit.StagedState {
     private final ReplicaStore store;
     private final HealthTracker healthTracker;
     private final DotGenerator dots;
@@ -48,7 +48,7 @@ final class StepRunner implements GroupCommit.StagedState {
     }
 
     /** Runs a step that has no result, as {@link #call} does. */
-    void run(Runnable step) {
+    public void run(Runnable step) {
         call(() -> {
             step.run();
             return null;
@@ -56,7 +56,7 @@ final class StepRunner implements GroupCommit.StagedState {
     }
 
     /** Runs a step whose changes are stored at once. */
-    <T> T call(Supplier<T> step) {
+    public <T> T call(Supplier<T> step) {
         flush();
         try {
             return callOrQuarantine(step);
@@ -69,7 +69,7 @@ final class StepRunner implements GroupCommit.StagedState {
     }
 
     /** As {@link #call}, for a request, which a quarantined replica rejects. */
-    <T> T callForRequest(Supplier<T> step) {
+    public <T> T callForRequest(Supplier<T> step) {
         requireServing();
         return call(step);
     }
@@ -88,13 +88,13 @@ final class StepRunner implements GroupCommit.StagedState {
     }
 
     /** As {@link #stage}, for a request, which a quarantined replica rejects. */
-    <T> T stageRequest(Supplier<T> step) {
+    public <T> T stageRequest(Supplier<T> step) {
         requireServing();
         return stage(step);
     }
 
     /** Runs a request's step that only reads, and that may see the staged changes. */
-    <T> T peek(Supplier<T> step) {
+    public <T> T peek(Supplier<T> step) {
         requireServing();
         return callOrQuarantine(step);
     }

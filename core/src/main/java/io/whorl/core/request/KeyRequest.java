@@ -4,16 +4,16 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.coordinate.read.CandidateScan;
 import io.whorl.core.coordinate.read.KeyInspection;
 import io.whorl.core.coordinate.read.QuorumGet;
-import io.whorl.core.coordinate.read.QuorumScan;
-import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
-import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
+import io.whorl.core.feature.index.CandidateScan;
 import io.whorl.core.feature.register.RegisterOperation;
 import io.whorl.core.feature.register.RegisterPage;
 import io.whorl.core.feature.register.RegisterRange;
 import io.whorl.core.feature.register.RegisterResult;
+import io.whorl.core.feature.scan.QuorumScan;
+import io.whorl.core.feature.scan.QuorumScan.ScanRange;
+import io.whorl.core.feature.scan.QuorumScan.ScanResult;
 import io.whorl.core.feature.transaction.CommitResult;
 import io.whorl.core.feature.transaction.SwapContent;
 import io.whorl.core.feature.transaction.TransactionEntry;
@@ -387,7 +387,8 @@ public sealed interface KeyRequest<R> {
             shard.afterEarlierWrites(
                     pending,
                     parameters,
-                    () -> CandidateScan.begin(shard.context(), parameters, index, partitions, range, counts, pending));
+                    () -> CandidateScan.begin(
+                            shard.context(), shard.queries(), parameters, index, partitions, range, counts, pending));
         }
 
         @Override

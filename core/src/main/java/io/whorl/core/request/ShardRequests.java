@@ -8,6 +8,7 @@ import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.feature.counter.SubtotalClaims;
+import io.whorl.core.feature.index.QueryQueue;
 import io.whorl.core.feature.order.UpdateOrder;
 import io.whorl.core.message.Failure;
 import io.whorl.core.ring.BucketDefinition;
@@ -20,6 +21,7 @@ import io.whorl.core.ring.ReplicaId;
 public final class ShardRequests {
     private final ShardContext shard;
     private final RegisterHost registers;
+    private final QueryQueue queries;
     private final DeadlineWatcher deadlines;
     private final RequestPreconditions preconditions;
     private final WriteDispatcher writes;
@@ -28,11 +30,12 @@ public final class ShardRequests {
     public ShardRequests(
             UpdateOrder order,
             SubtotalClaims claims,
-            RegisterHost registers,
+            RegisterHost registers, QueryQueue queries,
             DeadlineWatcher deadlines,
             Runnable onQuarantine) {
         this.shard = order.shard();
         this.registers = registers;
+        this.queries = queries;
         this.deadlines = deadlines;
         this.preconditions = new RequestPreconditions(shard);
         this.writes = new WriteDispatcher(order, claims, preconditions, onQuarantine);
@@ -49,6 +52,10 @@ public final class ShardRequests {
 
     WriteDispatcher writes() {
         return writes;
+    }
+
+    QueryQueue queries() {
+        return queries;
     }
 
     RegisterHost registers() {

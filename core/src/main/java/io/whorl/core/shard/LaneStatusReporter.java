@@ -1,5 +1,6 @@
 package io.whorl.core.shard;
 
+import io.whorl.core.feature.expiry.SweepScheduler;
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Gauges;
 import io.whorl.core.repair.AntiEntropy;
@@ -23,15 +24,22 @@ final class LaneStatusReporter {
     private final int lane;
     private final ReplicaRegistry replicas;
     private final AntiEntropy antiEntropy;
+    private final SweepScheduler sweeps;
     private final RegisterHost registers;
     private final Gauges gauges;
     private int rounds;
 
     LaneStatusReporter(
-            int lane, ReplicaRegistry replicas, AntiEntropy antiEntropy, RegisterHost registers, Gauges gauges) {
+            int lane,
+            ReplicaRegistry replicas,
+            AntiEntropy antiEntropy,
+            SweepScheduler sweeps,
+            RegisterHost registers,
+            Gauges gauges) {
         this.lane = lane;
         this.replicas = replicas;
         this.antiEntropy = antiEntropy;
+        this.sweeps = sweeps;
         this.registers = registers;
         this.gauges = gauges;
     }
@@ -60,7 +68,7 @@ final class LaneStatusReporter {
                 moves,
                 new TreeMap<>(antiEntropy.nanosSinceLastMessage()),
                 registers.health(),
-                antiEntropy.sweepObstacle());
+                sweeps.obstacle());
     }
 
     private int catchingUp() {

@@ -4,13 +4,14 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.coordinate.ShardContext;
-import io.whorl.core.coordinate.read.CandidateReader;
-import io.whorl.core.coordinate.read.ReplicaScan;
 import io.whorl.core.coordinate.write.ConflictReportCache;
 import io.whorl.core.feature.counter.SubtotalClaims;
 import io.whorl.core.feature.counter.SubtotalGrants;
+import io.whorl.core.feature.index.CandidateReader;
+import io.whorl.core.feature.index.QueryQueue;
 import io.whorl.core.feature.order.UpdateOrder;
 import io.whorl.core.feature.region.CrossZonePayload;
+import io.whorl.core.feature.scan.ReplicaScan;
 import io.whorl.core.handoff.HintService;
 import io.whorl.core.message.CrossZoneMessage.CrossZoneReplicate;
 import io.whorl.core.message.Delivery;
@@ -23,7 +24,6 @@ import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.ScanMessage;
 import io.whorl.core.message.TransferMessage;
-import io.whorl.core.meter.Counter;
 import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.replica.BatchMergeResult;
 import io.whorl.core.replica.IncomingRecord;
@@ -39,7 +39,6 @@ import java.util.List;
 
 /** Serves the requests that other nodes send to this lane's replicas, or rejects them with a reason. */
 public final class ReplicaService {
-    private static final int MAX_WAITING_QUERIES = 1_024;
 
     private final ShardContext shard;
     private final UpdateOrder order;
@@ -52,7 +51,7 @@ public final class ReplicaService {
     private final HintService hints;
     private final ForwardService forwards;
     private final ConflictReportCache conflictReports = new ConflictReportCache();
-    private int waitingQueries;
+    private final QueryQueue queries;
 
     /** @param onQuarantine called when a replica cannot be read */
     ReplicaService(
@@ -61,6 +60,7 @@ public final class ReplicaService {
             ReplicaRegistry replicas,
             AntiEntropy antiEntropy,
             HintService hints,
+            QueryQueue queries,
             EpochExchange epochExchange,
             ClusterLink cluster,
             Runnable onQuarantine) {
@@ -74,6 +74,7 @@ public final class ReplicaService {
         this.bugs = shard.bugs();
         this.antiEntropy = antiEntropy;
         this.hints = hints;
+        this.queries = queries;
     }
 
     /** @param delivery a delivery whose epoch is not newer than the lane's */
@@ -125,7 +126,7 @@ public final class ReplicaService {
         if (request instanceof ReplicaMessage.Read read) {
             read(delivery, read);
         } else if (request instanceof IndexMessage.ScanIndex scan) {
-            queueQuery(delivery, scan);
+            queries.runForPeer(delivery, scan, () -> scanIndex(delivery, scan));
         } else {
             scan(delivery, (ScanMessage.ScanKeys) request);
         }
@@ -145,23 +146,6 @@ public final class ReplicaService {
                     scan.despiteStop(),
                     replica -> shard.respond(delivery, ReplicaScan.execute(replica, scan)));
         }
-    }
-
-    private void queueQuery(Delivery delivery, IndexMessage.ScanIndex scan) {
-        if (waitingQueries == MAX_WAITING_QUERIES) {
-            shard.meters().add(Counter.REFUSED_OVERLOADED);
-            shard.respond(delivery, scan.reject(RejectionReason.OVERLOADED, waitingQueries + " queries are waiting"));
-            return;
-        }
-        waitingQueries++;
-        shard.queries().run(() -> {
-            waitingQueries--;
-            if (scan.timeoutNanos() != 0 && delivery.isExpired(shard.now())) {
-                shard.meters().add(Counter.EXPIRED_IN_QUEUE);
-            } else {
-                scanIndex(delivery, scan);
-            }
-        });
     }
 
     private void scanIndex(Delivery delivery, IndexMessage.ScanIndex scan) {

@@ -17,6 +17,9 @@ import io.whorl.core.feature.changes.FollowedBuckets;
 import io.whorl.core.feature.counter.SubtotalClaims;
 import io.whorl.core.feature.eviction.Evictor;
 import io.whorl.core.feature.eviction.MemoryReclaimer;
+import io.whorl.core.feature.expiry.SweepScheduler;
+import io.whorl.core.feature.index.IndexBuilder;
+import io.whorl.core.feature.index.QueryQueue;
 import io.whorl.core.feature.order.CoordinatorRoles;
 import io.whorl.core.feature.order.UpdateOrder;
 import io.whorl.core.handoff.HintDispatcher;
@@ -37,7 +40,6 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.Urgency;
 import io.whorl.core.meter.Gauges;
 import io.whorl.core.repair.AntiEntropy;
-import io.whorl.core.repair.IndexBuilder;
 import io.whorl.core.repair.RepairSettings;
 import io.whorl.core.repair.ReplicaRecovery;
 import io.whorl.core.replica.Replica;
@@ -200,7 +202,9 @@ public final class Shard {
                 options.get(NodeOptions.REPAIR_BATCH_BYTES),
                 () -> nodeContext.moveBandwidth() / lanes,
                 options.get(NodeOptions.DOT_LOG_LIMIT));
-        antiEntropy = new AntiEntropy(context, requestIds, repair, nodeContext.diskSpace()::isMemoryNearlyFull);
+        antiEntropy = new AntiEntropy(context, requestIds, repair);
+        SweepScheduler sweeps =
+                SweepScheduler.attach(context, antiEntropy, nodeContext.diskSpace()::isMemoryNearlyFull);
         recovery = new ReplicaRecovery(context, antiEntropy, storage);
         roster = new ReplicaRoster(
                 nodeContext, context, ownsPartition, replicas, directReads, antiEntropy, recovery, retirement);
@@ -220,7 +224,7 @@ public final class Shard {
         replicas.observe(indexBuilder);
         registers = new RegisterHost(
                 nodeContext, outbox, context, ownsPartition, registersOfPartition, random.fork("registers"));
-        statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, registers, gauges);
+        statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, sweeps, registers, gauges);
         SlotMover.TransferServices transferServices = new SlotMover.TransferServices(
                 replicas, antiEntropy, recovery, stops, roster::erase, registers::areSettled, cluster.moves());
         transfers = new SlotMover(context, transferServices, ownsPartition, options.nanos(NodeOptions.EXCLUDE_AFTER));
@@ -228,8 +232,9 @@ public final class Shard {
                 new HintDispatcher(context, hints, requestIds, options.get(NodeOptions.HINTS), random.fork("handover"));
         hintService =
                 new HintService(context, hints, options.get(NodeOptions.HINTS).batchBytes(), requests::load);
+        QueryQueue queries = new QueryQueue(context);
         service = new ReplicaService(
-                order, subtotals, replicas, antiEntropy, hintService, epochExchange, cluster, this::onQuarantine);
+                order, subtotals, replicas, antiEntropy, hintService, queries, epochExchange, cluster, this::onQuarantine);
         followers = new FollowRouter(
                 context,
                 replicas,
@@ -239,7 +244,7 @@ public final class Shard {
                 cluster::isLost,
                 this::onQuarantine);
         vacancies = new VacancyExchange(context, order.roles(), outbox, ownsPartition);
-        shardRequests = new ShardRequests(order, subtotals, registers, inbox.deadlines, this::onQuarantine);
+        shardRequests = new ShardRequests(order, subtotals, registers, queries, inbox.deadlines, this::onQuarantine);
     }
 
     private static ShardContext.NodeServices nodeServices(NodeContext nodeContext, ShardServices services) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
 import io.whorl.core.config.NodeOptions;
-import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
+import io.whorl.core.feature.scan.QuorumScan.ScanRange;
 import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Failure;

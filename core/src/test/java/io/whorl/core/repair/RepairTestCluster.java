@@ -6,6 +6,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
+import io.whorl.core.feature.expiry.SweepScheduler;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.Mutation;
@@ -156,8 +157,8 @@ final class RepairTestCluster {
             repair = new AntiEntropy(
                     this,
                     () -> ++numbers,
-                    new RepairSettings(INTERVAL, batchBytes, () -> bytesPerSecond / rateDivisor, dotLogLimit),
-                    () -> false);
+                    new RepairSettings(INTERVAL, batchBytes, () -> bytesPerSecond / rateDivisor, dotLogLimit));
+            SweepScheduler.attach(this, repair, () -> false);
             replicas.clear();
             openReplicas(bucket, false);
             round(ownIncarnation);

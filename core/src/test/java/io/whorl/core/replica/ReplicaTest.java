@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.feature.expiry.ExpirySweeper;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
@@ -74,7 +75,7 @@ class ReplicaTest {
         replica.receive(List.of(new IncomingRecord(bytes("k"), record, DotSet.of(dot))));
         long sequence = replica.repair().lastOwnContext();
 
-        replica.maintenance().sweep(600_000, 10, true);
+        new ExpirySweeper(replica, PlantedBugs.NONE).sweep(600_000, 10, true);
 
         assertThat(replica.excerpt(bytes("k")).filled()).isEqualTo(new Record(List.of(), record.history()));
         assertThat(replica.repair().lastOwnContext()).isPositive().isEqualTo(sequence);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.feature.expiry.ExpirySweeper;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
@@ -138,12 +139,12 @@ class FullDiskReplicaTest {
         replica.maintenance().prune(List.of(replica.seen()), 0);
 
         storage.remainingBatches = 2;
-        assertThatThrownBy(() -> replica.maintenance().sweep(2 * HOUR, 10, true))
+        assertThatThrownBy(() -> new ExpirySweeper(replica, PlantedBugs.NONE).sweep(2 * HOUR, 10, true))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("are free");
         assertThat(replica.logged()).as("dots of the stored deletes").isEqualTo(DotSet.range(actor(1), 4, 5));
         storage.remainingBatches = Integer.MAX_VALUE;
-        while (replica.maintenance().sweep(2 * HOUR, 10, true)) {
+        while (new ExpirySweeper(replica, PlantedBugs.NONE).sweep(2 * HOUR, 10, true)) {
             assertThat(replica.health()).isEqualTo(ReplicaHealth.HEALTHY);
         }
         assertThat(storage.entries(Space.RECORDS)).isEmpty();

@@ -5,7 +5,7 @@ import io.whorl.api.PartialFailureException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.WhorlException;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.coordinate.read.QuorumScan.ScannedKey;
+import io.whorl.core.feature.scan.QuorumScan.ScannedKey;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.Op;

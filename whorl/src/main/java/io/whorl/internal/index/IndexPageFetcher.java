@@ -2,14 +2,14 @@ package io.whorl.internal.index;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
-import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
-import io.whorl.core.coordinate.read.QuorumScan.ScannedKey;
-import io.whorl.core.field.TermCodec;
+import io.whorl.core.feature.scan.QuorumScan.ScanRange;
+import io.whorl.core.feature.scan.QuorumScan.ScanResult;
+import io.whorl.core.feature.scan.QuorumScan.ScannedKey;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.CandidateRange;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest.ScanRequest;
+import io.whorl.core.store.field.TermCodec;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Sibling;
 import io.whorl.internal.index.CandidateMerger.CandidateRefill;

@@ -1,12 +1,12 @@
 package io.whorl.internal.index;
 
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.field.JsonFieldReader;
-import io.whorl.core.field.TermCodec;
 import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.CandidateRange;
 import io.whorl.core.request.KeyRequest.CandidateRequest;
 import io.whorl.core.ring.IndexDefinition;
+import io.whorl.core.store.field.JsonFieldReader;
+import io.whorl.core.store.field.TermCodec;
 import io.whorl.core.version.Sibling;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.RequestSender;

@@ -1,7 +1,7 @@
 package io.whorl.internal.index;
 
 import io.whorl.core.bugs.PlantedBug;
-import io.whorl.core.coordinate.read.QuorumScan.ScannedKey;
+import io.whorl.core.feature.scan.QuorumScan.ScannedKey;
 import io.whorl.internal.index.IndexPageFetcher.SelectedKey;
 import java.util.Arrays;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package io.whorl.internal.request;
 
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
 import io.whorl.core.feature.register.RegisterResult;
+import io.whorl.core.feature.scan.QuorumScan.ScanResult;
 import io.whorl.core.version.Sibling;
 
 /** Measures the results of requests that have changed nothing. Only those can be large, and only those may be discarded. */

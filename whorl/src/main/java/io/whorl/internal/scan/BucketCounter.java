@@ -1,7 +1,7 @@
 package io.whorl.internal.scan;
 
-import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
-import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
+import io.whorl.core.feature.scan.QuorumScan.ScanRange;
+import io.whorl.core.feature.scan.QuorumScan.ScanResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.request.Gateway;

@@ -1,7 +1,7 @@
 package io.whorl.internal.scan;
 
-import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
-import io.whorl.core.coordinate.read.QuorumScan.ScannedKey;
+import io.whorl.core.feature.scan.QuorumScan.ScanResult;
+import io.whorl.core.feature.scan.QuorumScan.ScannedKey;
 import io.whorl.core.version.Sibling;
 import io.whorl.internal.request.RequestSender;
 import java.util.Optional;

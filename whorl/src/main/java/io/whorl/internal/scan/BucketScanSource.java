@@ -1,9 +1,9 @@
 package io.whorl.internal.scan;
 
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
-import io.whorl.core.coordinate.read.QuorumScan.ScanResult;
-import io.whorl.core.coordinate.read.QuorumScan.ScannedKey;
+import io.whorl.core.feature.scan.QuorumScan.ScanRange;
+import io.whorl.core.feature.scan.QuorumScan.ScanResult;
+import io.whorl.core.feature.scan.QuorumScan.ScannedKey;
 import io.whorl.core.request.KeyRequest.ScanRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.internal.bucket.BucketView;

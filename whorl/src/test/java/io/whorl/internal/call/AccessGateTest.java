@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.whorl.api.BucketOptions;
 import io.whorl.api.IndexField;
 import io.whorl.core.coordinate.CoordinatorOptions;
-import io.whorl.core.coordinate.read.QuorumScan.ScanRange;
 import io.whorl.core.feature.register.RegisterOperation;
 import io.whorl.core.feature.register.RegisterRange;
+import io.whorl.core.feature.scan.QuorumScan.ScanRange;
 import io.whorl.core.feature.transaction.ObservedVersion;
 import io.whorl.core.feature.transaction.TransactionEntry;
 import io.whorl.core.message.CandidateRange;

@@ -2,8 +2,7 @@
  * The coordination of reads.
  *
  * <p>{@link io.whorl.core.coordinate.read.QuorumGet} reads one key and repairs the replicas that were behind.
- * {@link io.whorl.core.coordinate.read.QuorumScan} reads a key range of one partition.
- * {@link io.whorl.core.coordinate.read.CandidateScan} reads a range of an index in several partitions.
+ * It shares its attempts with scans ({@link io.whorl.core.coordinate.read.QuorumRead}).
  * {@link io.whorl.core.coordinate.read.KeyInspection} finds out what each node has of a key, without merging it.
  *
  * <p>Imports {@code coordinate} and what that imports.

@@ -1,6 +1,7 @@
 package io.whorl.core.feature.eviction;
 
 import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.coordinate.write.Eviction;
 import io.whorl.core.feature.eviction.EvictionRound.OldestKeys;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.NodeId;
@@ -69,7 +70,7 @@ final class BucketShare implements SizeLedger.SizeAccount {
     /** Gives a replica a ledger, unless it has one. */
     void add(Replica replica) {
         if (replicas.putIfAbsent(replica.id().partition(), replica) == null) {
-            replica.maintenance().openLedger(this, replica.isUntouched());
+            replica.store().openLedger(this, replica.isUntouched());
             if (!ledger(replica).isCounted()) {
                 scheduleCount(0);
             }
@@ -80,7 +81,7 @@ final class BucketShare implements SizeLedger.SizeAccount {
     void remove(int partition) {
         Replica replica = replicas.remove(partition);
         if (replica != null) {
-            replica.maintenance().closeLedger();
+            replica.store().closeLedger();
         }
     }
 
@@ -113,7 +114,7 @@ final class BucketShare implements SizeLedger.SizeAccount {
     }
 
     private static SizeLedger ledger(Replica replica) {
-        return replica.maintenance().ledger();
+        return replica.store().ledger();
     }
 
     // ---- the account
@@ -197,7 +198,8 @@ final class BucketShare implements SizeLedger.SizeAccount {
         for (Replica replica : replicas.values()) {
             if (!replica.health().isQuarantined() && ledger(replica).needsSurvey()) {
                 StorageFailure.runUnlessQuarantined(
-                        () -> replica.maintenance().survey(SURVEY_PAGE_BYTES), failure -> onQuarantine.run());
+                        () -> replica.steps().run(() -> replica.store().ledger().survey(SURVEY_PAGE_BYTES)),
+                        failure -> onQuarantine.run());
                 return true;
             }
         }

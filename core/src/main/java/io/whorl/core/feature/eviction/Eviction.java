@@ -83,7 +83,7 @@ public final class Eviction extends WriteStep {
     }
 
     static List<KeyedMutation> deletes(Replica replica, List<ListedKey> victims) {
-        SizeLedger ledger = replica.maintenance().ledger();
+        SizeLedger ledger = replica.store().ledger();
         List<KeyedMutation> deletes = new ArrayList<>(victims.size());
         for (ListedKey victim : victims) {
             if (ledger != null && ledger.isCurrent(victim)) {

@@ -1,7 +1,7 @@
 package io.whorl.core.store.index;
 
-import io.whorl.core.field.TermCodec;
 import io.whorl.core.ring.KeyHash;
+import io.whorl.core.store.field.TermCodec;
 import java.util.Arrays;
 
 /**

@@ -2,13 +2,13 @@ package io.whorl.core.store.records;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.keyindex.KeyIndex;
-import io.whorl.core.keyindex.KeyIndexBudget;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.keyindex.KeyIndex;
+import io.whorl.core.store.keyindex.KeyIndexBudget;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;

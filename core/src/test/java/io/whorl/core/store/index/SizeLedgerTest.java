@@ -38,8 +38,8 @@ class SizeLedgerTest {
                 new Actor(1, 0, ActorRole.REPLICA),
                 RetiredIncarnations.none(),
                 PlantedBugs.NONE);
-        replica.maintenance().openLedger(account, true);
-        ledger = replica.maintenance().ledger();
+        replica.store().openLedger(account, true);
+        ledger = replica.store().ledger();
     }
 
     /** Adds a sibling, unless the last write wins. */
@@ -88,7 +88,7 @@ class SizeLedgerTest {
         List<Integer> evicted = new ArrayList<>();
         while (evicted.size() < 10) {
             while (ledger.needsSurvey()) {
-                replica.maintenance().survey(64);
+                ledger.survey(64);
             }
             for (int key : order()) {
                 evicted.add(key);

@@ -3,7 +3,7 @@ package io.whorl.core.store.index;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.IndexField;
-import io.whorl.core.field.TermCodec;
+import io.whorl.core.store.field.TermCodec;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 

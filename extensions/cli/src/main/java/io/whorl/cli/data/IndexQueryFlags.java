@@ -4,7 +4,7 @@ import io.whorl.api.Index;
 import io.whorl.api.IndexField.TermType;
 import io.whorl.api.Scan;
 import io.whorl.cli.data.RawValue.SiblingValues;
-import io.whorl.core.field.InstantParser;
+import io.whorl.core.store.field.InstantParser;
 import io.whorl.internal.raw.RawBucket;
 import io.whorl.internal.raw.RawKey;
 import java.math.BigDecimal;

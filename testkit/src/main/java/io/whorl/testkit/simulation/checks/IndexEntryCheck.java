@@ -1,13 +1,13 @@
 package io.whorl.testkit.simulation.checks;
 
-import io.whorl.core.field.JsonFieldReader;
-import io.whorl.core.field.TermCodec;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.IndexDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.state.ClusterState;
+import io.whorl.core.store.field.JsonFieldReader;
+import io.whorl.core.store.field.TermCodec;
 import io.whorl.core.version.Sibling;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.world.SimulatedDisk;

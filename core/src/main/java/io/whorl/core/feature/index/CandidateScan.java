@@ -1,0 +1,404 @@
+package io.whorl.core.feature.index;
+
+import io.whorl.api.Outcome;
+import io.whorl.core.congestion.Backoff;
+import io.whorl.core.coordinate.HandoverCheck;
+import io.whorl.core.coordinate.InFlightRequest;
+import io.whorl.core.coordinate.RequestCompletion;
+import io.whorl.core.coordinate.RequestFailures;
+import io.whorl.core.coordinate.RequestParameters;
+import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.feature.scan.PageHedgeTimer;
+import io.whorl.core.liveness.PeerMonitor;
+import io.whorl.core.message.Callback;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.Failure;
+import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.message.IndexMessage;
+import io.whorl.core.message.IndexMessage.ScanIndex;
+import io.whorl.core.message.IndexMessage.ScanIndexResponse;
+import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.ScanMessage;
+import io.whorl.core.ring.IndexDefinition;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.Transport.SendResult;
+import io.whorl.core.state.ClusterState;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Coordinates the scan of a range of an index in several partitions of one lane.
+ *
+ * <p>Each partition needs R replicas, under the same conditions as a {@code QuorumScan}, and has its own
+ * {@link CandidateQuorum}. A node gets one message for all its partitions. The result of a partition is the union of
+ * what its replicas list. Any value that a read of those replicas would return is stored on one of them, so its entries
+ * are among the candidates. The caller reads the keys to rule out the other candidates.
+ *
+ * <p>A node that rejects a partition, disconnects or is late is replaced by the next one. The undecided partitions start
+ * again when their slots change, and after a backoff if one of them lacks a replica that is overloaded, catching up or
+ * still building the index. The scan fails as a whole, so it never returns a partial result.
+ *
+ * <p>A {@linkplain CandidateRange#isProbe probe} does not wait for builds. Its result lacks the unbuilt partitions.
+ *
+ * <p>In a <em>count</em>, the last node of each quorum counts the keys, and the others report their seen-sets
+ * ({@code KeyCounts}). Its result lacks the partitions that this does not settle, or that have too many keys.
+ */
+public final class CandidateScan implements InFlightRequest {
+    private static final String SUBJECT = "the query";
+
+    private final ShardContext shard;
+    private final RequestParameters params;
+    private final IndexDefinition index;
+    private final CandidateRange range;
+    private final boolean counts;
+    private final RequestCompletion<List<CandidatePage>> completion;
+    private final long failoverNanos;
+
+    /** By partition, in the ascending order that requests need. A tree would take a tenth of the time of a small query. */
+    private final Map<Integer, CandidateQuorum> undecided = new LinkedHashMap<>();
+
+    private final List<CandidatePage> pages = new ArrayList<>();
+    /** By partition, where a replica has rejected a local scan because it has stopped serving reads. */
+    private final Map<Integer, HandoverCheck> handovers = new TreeMap<>();
+
+    private long number;
+    private long indexNumber;
+
+    /** False while the scan waits in the lane's queue of queries. */
+    private boolean started;
+
+    private boolean backingOff;
+    private long backoffNanos;
+    private Lane.Timer timer = () -> {};
+
+    private CandidateScan(
+            ShardContext shard,
+            RequestParameters params,
+            IndexDefinition index,
+            CandidateRange range,
+            boolean counts,
+            Callback<List<CandidatePage>> callback) {
+        this.shard = shard;
+        this.params = params;
+        this.index = index;
+        this.range = range;
+        this.counts = counts;
+        this.completion = new RequestCompletion<>(shard, callback);
+        this.failoverNanos = PeerMonitor.failoverNanos(params.remainingNanos(shard));
+    }
+
+    /**
+     * Coordinates a scan. The result leaves out the partitions that have no entry in the range, unless it is a probe.
+     *
+     * @param params the parameters of any of the partitions
+     * @param index the index as the caller knows it; a later one on the same field takes its place. Null to list the keys
+     *     of the records
+     * @param counts whether to count the keys of the records instead of listing them
+     */
+    public static void begin(
+            ShardContext shard,
+            QueryQueue queue,
+            RequestParameters params,
+            IndexDefinition index,
+            List<Integer> partitions,
+            CandidateRange range,
+            boolean counts,
+            Callback<List<CandidatePage>> callback) {
+        CandidateScan scan = new CandidateScan(shard, params, index, range, counts, callback);
+        scan.number = scan.completion.register(scan, params.deadlineNanos(), scan::onDeadline);
+        queue.run(() -> scan.start(partitions));
+    }
+
+    private void start(List<Integer> partitions) {
+        if (!completion.isDeregistered()) {
+            started = true;
+            List<Integer> ascending = new ArrayList<>(partitions);
+            Collections.sort(ascending);
+            attempt(ascending);
+        }
+    }
+
+    private void attempt(List<Integer> partitions) {
+        backingOff = false;
+        for (int partition : partitions) {
+            CandidateQuorum quorum = new CandidateQuorum(shard, params.inPartition(partition));
+            undecided.put(partition, quorum);
+            if (quorum.possible() < quorum.required()) {
+                fail(RequestFailures.partitionUnavailable(
+                        quorum.params(), quorum.required(), quorum.possible(), SUBJECT));
+                return;
+            }
+        }
+        Optional<Long> current = currentIndexNumber(shard.state());
+        if (current.isPresent()) {
+            indexNumber = current.get();
+            scheduleHedge();
+            proceed();
+        } else if (shard.epoch() >= index.number()) {
+            fail(RequestFailures.bucketMismatch(describeIndex() + " was dropped; create it again"));
+        } else {
+            // The index was created a moment ago, and this lane will learn of it soon.
+            backOff();
+        }
+    }
+
+    private Optional<Long> currentIndexNumber(ClusterState state) {
+        return index == null
+                ? Optional.of(IndexMessage.KEYS)
+                : state.bucket(params.bucket().number())
+                        .flatMap(bucket -> bucket.index(index.field()))
+                        .map(IndexDefinition::number);
+    }
+
+    private void restart() {
+        timer.cancel();
+        number = completion.reregister(this);
+        attempt(List.copyOf(undecided.keySet()));
+    }
+
+    private void backOff() {
+        backingOff = true;
+        backoffNanos = Backoff.OVERLOAD.nextDelay(backoffNanos);
+        timer.cancel();
+        timer = shard.schedule(backoffNanos, this::restart);
+    }
+
+    private void scheduleHedge() {
+        timer = new PageHedgeTimer(
+                shard, failoverNanos, () -> undecided.values().stream().flatMap(CandidateQuorum::awaited), isLate -> {
+                    undecided.values().stream()
+                            .filter(quorum -> quorum.awaited().anyMatch(isLate))
+                            .forEach(CandidateQuorum::hedge);
+                    proceed();
+                });
+    }
+
+    // ---- asking
+
+    private void proceed() {
+        while (!backingOff && askLackingNodes()) {
+            // This node's own answer, or a message that cannot be sent, may call for further nodes.
+        }
+        decide();
+    }
+
+    /**
+     * Sends each node one request for the partitions that need it, and another for those that it has to count. Returns
+     * false if no partition needs a node.
+     */
+    private boolean askLackingNodes() {
+        Map<NodeId, List<Integer>> byNode = new TreeMap<>();
+        Map<NodeId, List<Integer>> byCountingNode = new TreeMap<>();
+        undecided.forEach((partition, quorum) -> {
+            for (NodeId node = quorum.nextNode(); node != null; node = quorum.nextNode()) {
+                (counts && quorum.hasAskedEnough() ? byCountingNode : byNode)
+                        .computeIfAbsent(node, first -> new ArrayList<>())
+                        .add(partition);
+            }
+        });
+        ask(byNode, false);
+        // The counting replicas read latest, so that they have most likely seen what the others have.
+        ask(byCountingNode, true);
+        return !byNode.isEmpty() || !byCountingNode.isEmpty();
+    }
+
+    private void ask(Map<NodeId, List<Integer>> byNode, boolean countsKeys) {
+        byNode.forEach((node, partitions) -> {
+            if (!node.equals(shard.self())) {
+                requests(partitions, countsKeys).forEach(request -> send(node, request));
+            }
+        });
+        // The local replicas come last, so that the other nodes work meanwhile.
+        List<Integer> local = byNode.get(shard.self());
+        if (local != null) {
+            for (ScanIndex request : requests(local, countsKeys)) {
+                add(shard.self(), CandidateReader.execute(shard, request, partition -> false));
+            }
+        }
+    }
+
+    /** The partitions that a stopped replica may serve get a request of their own. */
+    private List<ScanIndex> requests(List<Integer> partitions, boolean countsKeys) {
+        if (handovers.isEmpty()) {
+            return List.of(request(partitions, countsKeys, false));
+        }
+        Map<Boolean, List<Integer>> byCheck = new TreeMap<>();
+        for (int partition : partitions) {
+            byCheck.computeIfAbsent(HandoverCheck.isConfirmed(handovers.get(partition)), first -> new ArrayList<>())
+                    .add(partition);
+        }
+        return byCheck.entrySet().stream()
+                .map(group -> request(group.getValue(), countsKeys, group.getKey()))
+                .toList();
+    }
+
+    private ScanIndex request(List<Integer> partitions, boolean countsKeys, boolean despiteStop) {
+        return new ScanIndex(
+                number,
+                params.bucket().number(),
+                params.bucket().fingerprint(),
+                indexNumber,
+                partitions,
+                range,
+                params.remainingNanos(shard),
+                counts ? new ScanMessage.CountQuery(countsKeys, shard.clock().lower()) : null,
+                despiteStop,
+                params.isLocal());
+    }
+
+    private void send(NodeId node, ScanIndex request) {
+        List<Integer> partitions = request.partitions();
+        SendResult result = shard.send(node, request);
+        if (result == SendResult.FULL) {
+            partitions.forEach(partition -> undecided.get(partition).onRejected(node, RejectionReason.OVERLOADED));
+        } else if (result != SendResult.SENT) {
+            partitions.forEach(partition -> undecided.get(partition).onDisconnected(node));
+        }
+    }
+
+    // ---- events
+
+    @Override
+    public void onResponse(NodeId from, ReplicaMessage response) {
+        if (response instanceof ScanIndexResponse answer) {
+            add(from, answer);
+        } else if (response instanceof ReplicaMessage.RequestRejected rejection) {
+            // The rejection does not say which partitions belong to the lane that has sent it.
+            undecided.values().forEach(quorum -> quorum.onRejected(from, rejection.reason()));
+        }
+        proceed();
+    }
+
+    private void add(NodeId from, ScanIndexResponse response) {
+        for (CandidatePage page : response.pages()) {
+            CandidateQuorum quorum = undecided.get(page.partition());
+            if (quorum != null) {
+                quorum.onPage(from, page);
+            }
+        }
+        for (IndexMessage.RejectedPartition rejection : response.rejections()) {
+            CandidateQuorum quorum = undecided.get(rejection.partition());
+            if (quorum != null) {
+                quorum.onRejected(from, rejection.reason());
+                if (rejection.reason() == RejectionReason.MOVING) {
+                    handovers.compute(
+                            rejection.partition(),
+                            (partition, earlier) ->
+                                    HandoverCheck.forRead(shard, quorum.params(), earlier, this::restart));
+                }
+            }
+        }
+    }
+
+    @Override
+    public void onDisconnected(NodeId node) {
+        if (started && !completion.isDeregistered()) {
+            undecided.values().forEach(quorum -> quorum.onDisconnected(node));
+            proceed();
+        }
+    }
+
+    @Override
+    public boolean awaits(NodeId node) {
+        return undecided.values().stream().anyMatch(quorum -> quorum.awaits(node));
+    }
+
+    @Override
+    public void onStateChanged(ClusterState state) {
+        if (completion.isDeregistered()) {
+            return;
+        }
+        Optional<Failure> dropped = params.checkDropped(state);
+        if (dropped.isPresent()) {
+            fail(dropped.get());
+        } else if (started && isOutdated(state)) {
+            restart();
+        }
+    }
+
+    private boolean isOutdated(ClusterState state) {
+        return !currentIndexNumber(state).equals(Optional.of(indexNumber))
+                || undecided.values().stream().anyMatch(quorum -> quorum.haveSlotsChanged(state));
+    }
+
+    // ---- the outcome
+
+    private void decide() {
+        for (Iterator<CandidateQuorum> quorums = undecided.values().iterator(); quorums.hasNext(); ) {
+            CandidateQuorum quorum = quorums.next();
+            boolean isStuck = quorum.possible() < quorum.required();
+            if (quorum.isComplete() && counts) {
+                quorum.count().ifPresent(pages::add);
+                quorums.remove();
+            } else if (quorum.isComplete()) {
+                CandidatePage page = quorum.union(range.descending());
+                if (range.isProbe() || !page.entries().isEmpty()) {
+                    pages.add(page);
+                }
+                quorums.remove();
+            } else if (isStuck && range.isProbe() && quorum.isUnbuilt()) {
+                quorums.remove();
+            } else if (isStuck && !backingOff) {
+                if (!quorum.isWorthRetrying(Backoff.OVERLOAD.nextDelay(backoffNanos))) {
+                    fail(rejection(quorum));
+                    return;
+                }
+                backOff();
+            }
+        }
+        if (started && undecided.isEmpty()) {
+            deregister();
+            completion.succeed(pages);
+        }
+    }
+
+    private Failure rejection(CandidateQuorum quorum) {
+        if (!quorum.isUnbuilt()) {
+            return RequestFailures.rejected(
+                    quorum.required(), SUBJECT, quorum.required() - quorum.possible(), quorum.lastRejection());
+        }
+        return new GeneralFailure(
+                FailureType.REPLICAS_FAILED,
+                Outcome.NOT_APPLIED,
+                quorum.responded(),
+                quorum.required(),
+                describeIndex() + " is still being built; 'whorl index list'"
+                        + " shows the progress, and Index.awaitBuilt waits for it");
+    }
+
+    private String describeIndex() {
+        return (index == null ? "an index" : "the index on " + index.field()) + " of bucket '"
+                + params.bucket().name() + "'";
+    }
+
+    private void onDeadline() {
+        int responded = started ? undecided.values().iterator().next().responded() : 0;
+        fail(RequestFailures.timedOut(responded, params.scanQuorum(shard), SUBJECT));
+    }
+
+    @Override
+    public void abort(FailureType kind, String detail) {
+        fail(Failure.of(kind, Outcome.NOT_APPLIED, detail));
+    }
+
+    private void fail(Failure failure) {
+        deregister();
+        completion.fail(failure);
+    }
+
+    private void deregister() {
+        completion.deregister();
+        handovers.values().forEach(HandoverCheck::cancel);
+        timer.cancel();
+    }
+}
