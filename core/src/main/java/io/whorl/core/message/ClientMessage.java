@@ -1,8 +1,5 @@
 package io.whorl.core.message;
 
-import io.whorl.core.version.DotSet;
-import java.util.function.UnaryOperator;
-
 /**
  * The messages between a client and a member. A client uses the cluster without being a node, and sends only calls. The
  * host encodes and interprets a call; core sees only its bytes.
@@ -14,17 +11,6 @@ public sealed interface ClientMessage extends Message permits ClientMessage.Call
      * {@link Call} with which the client then releases it. Both have an empty body.
      */
     long GOODBYE = Long.MAX_VALUE;
-
-    /** Returns this message, because no message of this family carries dots. */
-    @Override
-    default ClientMessage mapDots(UnaryOperator<DotSet> mapper) {
-        return this;
-    }
-
-    @Override
-    default NamedDots namedDots() {
-        return NamedDots.NONE;
-    }
 
     /**
      * A request from a client to a member.

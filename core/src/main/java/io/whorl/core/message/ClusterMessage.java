@@ -3,9 +3,7 @@ package io.whorl.core.message;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
-import io.whorl.core.version.DotSet;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
 
 /** A message about the cluster as a whole, rather than about a replica. */
 public sealed interface ClusterMessage extends Message
@@ -25,17 +23,6 @@ public sealed interface ClusterMessage extends Message
                 LivenessMessage,
                 RetirementMessage,
                 DataMessage {
-
-    /** Returns this message, because no message of this family carries dots. */
-    @Override
-    default ClusterMessage mapDots(UnaryOperator<DotSet> mapper) {
-        return this;
-    }
-
-    @Override
-    default NamedDots namedDots() {
-        return NamedDots.NONE;
-    }
 
     /**
      * Sent to a contact point by a node that belongs to no cluster yet, to discover one.

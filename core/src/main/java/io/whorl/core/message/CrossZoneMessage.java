@@ -165,10 +165,5 @@ public sealed interface CrossZoneMessage extends ReplicaMessage {
         public DirectAcknowledge mapDots(UnaryOperator<DotSet> mapper) {
             return new DirectAcknowledge(result.mapDots(mapper), slotsEpoch);
         }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
     }
 }

@@ -30,11 +30,6 @@ public sealed interface FollowMessage extends ReplicaMessage {
         public Follow mapDots(UnaryOperator<DotSet> mapper) {
             return new Follow(request, replica, fingerprint, query.mapDots(mapper));
         }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
     }
 
     /** The response to {@link Follow}. */
@@ -61,17 +56,7 @@ public sealed interface FollowMessage extends ReplicaMessage {
      *
      * @param replica names the bucket; the partition only selects the receiver's lane
      */
-    record Followed(ReplicaId replica) implements FollowMessage {
-        @Override
-        public Followed mapDots(UnaryOperator<DotSet> mapper) {
-            return this;
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
-    }
+    record Followed(ReplicaId replica) implements FollowMessage {}
 
     /**
      * Identifies the replica that has served a follower. A replica never loses a write while its identity stays the same.

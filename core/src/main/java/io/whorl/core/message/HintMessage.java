@@ -131,17 +131,7 @@ public sealed interface HintMessage extends ReplicaMessage {
      * @param pauseNanos how long the fallback node must wait before it sends the next batch
      */
     record HandoffResponse(long request, ReplicaId replica, List<Long> versions, int grantBytes, long pauseNanos)
-            implements HintMessage, PeerResponse {
-        @Override
-        public HandoffResponse mapDots(UnaryOperator<DotSet> mapper) {
-            return this;
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
-    }
+            implements HintMessage, PeerResponse {}
 
     /**
      * The hint for one key.

@@ -14,16 +14,6 @@ public sealed interface IndexMessage extends ReplicaMessage {
     /** The number that stands for the keys of the records themselves, as if they were the entries of an index. */
     long KEYS = 0;
 
-    @Override
-    default IndexMessage mapDots(UnaryOperator<DotSet> mapper) {
-        return this;
-    }
-
-    @Override
-    default NamedDots namedDots() {
-        return NamedDots.NONE;
-    }
-
     /**
      * Requests the first entries of a range from several replicas of a bucket. Like a scan, it is served only by replicas
      * that are certain to have every write that they have acknowledged.

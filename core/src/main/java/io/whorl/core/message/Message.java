@@ -7,8 +7,8 @@ import java.util.function.UnaryOperator;
  * A message from one node to another. A message itself declares what the code on its path needs to know about it: its
  * size, its urgency and its dots.
  *
- * <p>{@link #mapDots} and {@link #namedDots} have no default, because actor retirement is only safe if it sees every
- * dot that a node receives.
+ * <p>Actor retirement is only safe if it sees every dot that a node receives. A message with a dot set must therefore
+ * override {@link #mapDots}, and one with a record also {@link #namedDots}. {@code MessageDotsTest} checks every kind.
  */
 public sealed interface Message
         permits ReplicaMessage,
@@ -50,13 +50,17 @@ public sealed interface Message
      * Returns a message of the same class in which every dot set, including the contexts of records, is replaced by the
      * mapper's result. A message without dot sets returns itself.
      */
-    Message mapDots(UnaryOperator<DotSet> mapper);
+    default Message mapDots(UnaryOperator<DotSet> mapper) {
+        return this;
+    }
 
     /**
      * Returns the dots of the records that this message delivers, and whether the receiver stores those records. A
      * message that delivers no record returns {@link NamedDots#NONE}.
      */
-    NamedDots namedDots();
+    default NamedDots namedDots() {
+        return NamedDots.NONE;
+    }
 
     /**
      * Returns the number of the newest actor retirement that a dot set in this message refers to, or 0 if none does.

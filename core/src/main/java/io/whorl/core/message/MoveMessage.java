@@ -31,17 +31,7 @@ public sealed interface MoveMessage extends Message {
      * @param stop true if the receiver must durably stop serving reads before it responds, because it is the outgoing
      *     replica node of a moving slot, or a replica node of a partition that gains a slot
      */
-    record SeenSetsRequest(int partition, long changed, boolean stop) implements MoveMessage {
-        @Override
-        public SeenSetsRequest mapDots(UnaryOperator<DotSet> mapper) {
-            return this;
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
-    }
+    record SeenSetsRequest(int partition, long changed, boolean stop) implements MoveMessage {}
 
     /**
      * The response to {@link SeenSetsRequest}.
@@ -59,11 +49,6 @@ public sealed interface MoveMessage extends Message {
         public SeenSetsResponse mapDots(UnaryOperator<DotSet> mapper) {
             return new SeenSetsResponse(
                     partition, changed, stopped, DotMapping.mapAll(replicas, held -> held.mapDots(mapper)));
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
         }
     }
 

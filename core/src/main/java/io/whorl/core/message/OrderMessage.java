@@ -22,16 +22,6 @@ public sealed interface OrderMessage extends ReplicaMessage {
         public Urgency urgency() {
             return Urgency.CALLER;
         }
-
-        @Override
-        public Claim mapDots(UnaryOperator<DotSet> mapper) {
-            return this;
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
     }
 
     /**
@@ -47,11 +37,6 @@ public sealed interface OrderMessage extends ReplicaMessage {
         public ClaimResponse mapDots(UnaryOperator<DotSet> mapper) {
             return new ClaimResponse(request, replica, granted, wasCoordinator, mapper.apply(seen));
         }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
     }
 
     /**
@@ -66,16 +51,6 @@ public sealed interface OrderMessage extends ReplicaMessage {
         public Urgency urgency() {
             return Urgency.CALLER;
         }
-
-        @Override
-        public SubtotalClaim mapDots(UnaryOperator<DotSet> mapper) {
-            return this;
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
     }
 
     /**
@@ -87,11 +62,6 @@ public sealed interface OrderMessage extends ReplicaMessage {
         @Override
         public SubtotalGrant mapDots(UnaryOperator<DotSet> mapper) {
             return new SubtotalGrant(request, replica, mapper.apply(subtotals));
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
         }
     }
 }

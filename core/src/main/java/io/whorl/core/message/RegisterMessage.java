@@ -5,9 +5,7 @@ import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.version.DotSet;
 import java.util.List;
-import java.util.function.UnaryOperator;
 
 /**
  * The messages about the linearizable registers of one partition. {@code request} is the request id, which the response
@@ -16,17 +14,6 @@ import java.util.function.UnaryOperator;
 public sealed interface RegisterMessage extends Message {
     /** Returns the bucket and partition of the registers. */
     ReplicaId replica();
-
-    /** Returns this message, because no message of this family carries dots. */
-    @Override
-    default RegisterMessage mapDots(UnaryOperator<DotSet> mapper) {
-        return this;
-    }
-
-    @Override
-    default NamedDots namedDots() {
-        return NamedDots.NONE;
-    }
 
     /** The action that a replica is asked to perform. */
     enum RegisterReplicaAction {

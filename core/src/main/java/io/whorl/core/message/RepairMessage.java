@@ -78,11 +78,6 @@ public sealed interface RepairMessage extends Message {
         public Summary mapDots(UnaryOperator<DotSet> mapper) {
             return new Summary(request, DotMapping.mapAll(sections, section -> section.mapDots(mapper)));
         }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
     }
 
     /**
@@ -154,16 +149,6 @@ public sealed interface RepairMessage extends Message {
                     ? Optional.empty()
                     : Optional.of(new SummaryResponse(request, known & ofLane, unknown & ofLane, equal & ofLane));
         }
-
-        @Override
-        public SummaryResponse mapDots(UnaryOperator<DotSet> mapper) {
-            return this;
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
     }
 
     /**
@@ -213,16 +198,6 @@ public sealed interface RepairMessage extends Message {
         @Override
         public Optional<RepairMessage> part(int lane, int lanes) {
             return section(replica) % lanes == lane ? Optional.of(this) : Optional.empty();
-        }
-
-        @Override
-        public PushResponse mapDots(UnaryOperator<DotSet> mapper) {
-            return this;
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
         }
     }
 }

@@ -80,18 +80,8 @@ public sealed interface ReplicaMessage extends Message
         }
 
         @Override
-        public Read mapDots(UnaryOperator<DotSet> mapper) {
-            return this;
-        }
-
-        @Override
         public long newestRetirement() {
             return 0;
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
         }
     }
 
@@ -361,17 +351,7 @@ public sealed interface ReplicaMessage extends Message
 
     /** Rejects a request: it was not executed, and never will be. */
     record RequestRejected(long request, ReplicaId replica, RejectionReason reason, String detail)
-            implements ReplicaResponse {
-        @Override
-        public RequestRejected mapDots(UnaryOperator<DotSet> mapper) {
-            return this;
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
-    }
+            implements ReplicaResponse {}
 
     /**
      * Forwards one or more writes to a replica node, which coordinates them. The id {@code request} increases with
@@ -476,11 +456,6 @@ public sealed interface ReplicaMessage extends Message
                             zones,
                             synced);
         }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
     }
 
     /** Forwards a batch to a replica node, which coordinates it. A batch always uses a strict quorum. */
@@ -516,11 +491,6 @@ public sealed interface ReplicaMessage extends Message
                     latestTimestamp,
                     zones);
         }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
     }
 
     /**
@@ -545,25 +515,10 @@ public sealed interface ReplicaMessage extends Message
         public long newestRetirement() {
             return history.retiredThrough();
         }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
     }
 
     /** Reports that the forwarded write has failed. */
-    record ForwardFailed(long request, ReplicaId replica, Failure failure) implements ReplicaResponse {
-        @Override
-        public ForwardFailed mapDots(UnaryOperator<DotSet> mapper) {
-            return this;
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
-    }
+    record ForwardFailed(long request, ReplicaId replica, Failure failure) implements ReplicaResponse {}
 
     /**
      * A key, its stripped record, and the requested dots that belong to the key. In a stream the dots are empty, except

@@ -57,16 +57,6 @@ public sealed interface ScanMessage extends ReplicaMessage {
         public Urgency urgency() {
             return Urgency.CALLER;
         }
-
-        @Override
-        public ScanKeys mapDots(UnaryOperator<DotSet> mapper) {
-            return this;
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
     }
 
     /**

@@ -35,11 +35,6 @@ public sealed interface TransferMessage extends ReplicaMessage {
             return new Pull(
                     request, replica, fingerprint, mapper.apply(seen), mapper.apply(durable), maxBytes, acceptsStream);
         }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
-        }
     }
 
     /**
@@ -100,11 +95,6 @@ public sealed interface TransferMessage extends ReplicaMessage {
         @Override
         public Stream mapDots(UnaryOperator<DotSet> mapper) {
             return seen == null ? this : new Stream(request, replica, fingerprint, after, maxBytes, mapper.apply(seen));
-        }
-
-        @Override
-        public NamedDots namedDots() {
-            return NamedDots.NONE;
         }
     }
 
