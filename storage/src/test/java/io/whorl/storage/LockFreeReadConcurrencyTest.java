@@ -80,7 +80,7 @@ class LockFreeReadConcurrencyTest {
             Replica replica = replica(engine, Optional.of(PlantedBug.DIRECT_READ_OF_ANOTHER_INSTANT));
             write(replica, 1);
             write(replica, 2);
-            assertThat(inconsistency(replica.lockFreeReader().read(key(1), true), 1, 2))
+            assertThat(inconsistency(replica.store().lockFreeReader().read(key(1), true), 1, 2))
                     .isNotNull();
         }
     }
@@ -92,7 +92,7 @@ class LockFreeReadConcurrencyTest {
         try {
             List<Future<Long>> readers = new ArrayList<>();
             for (int i = 0; i < READERS; i++) {
-                readers.add(threads.submit(reader(replica.lockFreeReader(), i)));
+                readers.add(threads.submit(reader(replica.store().lockFreeReader(), i)));
             }
             writeUntilFinished(replica, engine);
             long reads = 0;

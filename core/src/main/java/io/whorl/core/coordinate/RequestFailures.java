@@ -70,11 +70,6 @@ public final class RequestFailures {
                         + "; nothing was done. The replica is rebuilt when the other replica nodes are online. If there are none, use acceptLoss on that node, and restore the missing keys from a backup");
     }
 
-    /** Too few replicas in the caller's zone can be reached for a local request. */
-    public static Failure noLocalMajority(int required, int reachable, String subject) {
-        return noLocalMajority(required, reachable, subject, "the key's replicas");
-    }
-
     private static Failure noLocalMajority(int required, int reachable, String subject, String replicas) {
         return new GeneralFailure(
                 FailureType.QUORUM_UNAVAILABLE,

@@ -43,11 +43,6 @@ public final class HintBudget {
         final AtomicReference<Long> loggedAt = new AtomicReference<>();
     }
 
-    /** Creates an empty budget with the limits of the given options. */
-    public HintBudget(HintOptions options) {
-        this(options, delta -> true);
-    }
-
     /** @param hasSpaceFor tests whether the storage engine lets the hints grow by a number of bytes */
     public HintBudget(HintOptions options, LongPredicate hasSpaceFor) {
         this.hasSpaceFor = hasSpaceFor;

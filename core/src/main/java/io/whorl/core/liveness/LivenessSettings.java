@@ -90,16 +90,6 @@ public record LivenessSettings(long interval, long timeout, int indirectProbes, 
     }
 
     /**
-     * Returns the maximum time until every member that is not isolated declares a crashed member dead, even at the
-     * maximum local health multiplier. It covers the wait for the member's turn, the probe, and the maximum suspicion
-     * timeout, which restarts if the observer was isolated in the meantime.
-     */
-    public long maxFailureDetectionTime(int members) {
-        long maxInterval = interval * (1 + MAX_HEALTH_MULTIPLIER);
-        return 2L * members * maxInterval + 2 * maxInterval + 2 * maxSuspicionTimeout(members);
-    }
-
-    /**
      * Returns the maximum time until every member sees a fully reachable member as alive again, even at the maximum
      * local health multiplier.
      */

@@ -19,11 +19,6 @@ public record Delivery(DeliverySource source, Envelope envelope) {
      */
     public record DeliverySource(NodeId from, long incarnation, long receivedNanos) {}
 
-    /** Creates a delivery that shares its source with no other. The parameters are described by their accessors. */
-    public Delivery(NodeId from, long incarnation, long epoch, long asOf, Message message, long receivedNanos) {
-        this(new DeliverySource(from, incarnation, receivedNanos), new Envelope(0, epoch, asOf, message));
-    }
-
     /** Returns the sender. */
     public NodeId from() {
         return source.from;

@@ -38,19 +38,6 @@ public sealed interface HintMessage extends ReplicaMessage {
             long timeoutNanos,
             boolean synced)
             implements HintMessage, PeerRequest {
-        /** Creates a message for a write that is as durable as its bucket. */
-        public StoreHint(
-                long request,
-                ReplicaId replica,
-                long fingerprint,
-                NodeId target,
-                byte[] key,
-                Record record,
-                DotSet bases,
-                DotSet announced,
-                long timeoutNanos) {
-            this(request, replica, fingerprint, target, key, record, bases, announced, timeoutNanos, false);
-        }
 
         @Override
         public long bytes() {

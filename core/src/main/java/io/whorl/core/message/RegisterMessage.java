@@ -221,19 +221,6 @@ public sealed interface RegisterMessage extends Message {
             this(request, replica, type, key, expected, operation, value, timeoutNanos, attributes, false, 0);
         }
 
-        /** Creates a request whose value, if it has one, never expires. */
-        public RegisterWriterRequest(
-                long request,
-                ReplicaId replica,
-                RegisterOperationType type,
-                byte[] key,
-                long expected,
-                long operation,
-                byte[] value,
-                long timeoutNanos) {
-            this(request, replica, type, key, expected, operation, value, timeoutNanos, RegisterAttributes.NONE);
-        }
-
         @Override
         public long bytes() {
             return MessageSizes.MESSAGE + key.length + (value == null ? 0 : value.length);
@@ -287,22 +274,11 @@ public sealed interface RegisterMessage extends Message {
             long unappliedAfter,
             RegisterAttributes attributes)
             implements RegisterMessage {
-        /** Creates a response that says nothing about the register's earlier changes. */
-        public RegisterWriterResponse(
-                long request,
-                ReplicaId replica,
-                RegisterWriterStatus reply,
-                long version,
-                byte[] value,
-                String detail,
-                RegisterAge age) {
-            this(request, replica, reply, version, value, detail, age, version, RegisterAttributes.NONE);
-        }
 
         /** Creates a response without a value. */
         public RegisterWriterResponse(
                 long request, ReplicaId replica, RegisterWriterStatus reply, long version, String detail) {
-            this(request, replica, reply, version, null, detail, RegisterAge.UNKNOWN);
+            this(request, replica, reply, version, null, detail, RegisterAge.UNKNOWN, version, RegisterAttributes.NONE);
         }
 
         @Override

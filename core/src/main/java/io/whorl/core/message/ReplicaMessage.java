@@ -170,31 +170,6 @@ public sealed interface ReplicaMessage extends Message
                     request, replica, fingerprint, key, record, bases, announced, timeoutNanos, false, report, synced);
         }
 
-        /** Creates a message for a write that is neither a touch nor a removal. */
-        public Replicate(
-                long request,
-                ReplicaId replica,
-                long fingerprint,
-                byte[] key,
-                Record record,
-                DotSet bases,
-                DotSet announced,
-                long timeoutNanos,
-                boolean reportConcurrent) {
-            this(
-                    request,
-                    replica,
-                    fingerprint,
-                    key,
-                    record,
-                    bases,
-                    announced,
-                    timeoutNanos,
-                    reportConcurrent,
-                    AcknowledgementContent.NONE,
-                    false);
-        }
-
         @Override
         public long bytes() {
             return MessageSizes.MESSAGE + key.length + MessageSizes.of(record);
@@ -215,7 +190,18 @@ public sealed interface ReplicaMessage extends Message
                 DotSet bases,
                 DotSet announced,
                 long timeoutNanos) {
-            this(request, replica, fingerprint, key, record, bases, announced, timeoutNanos, false);
+            this(
+                    request,
+                    replica,
+                    fingerprint,
+                    key,
+                    record,
+                    bases,
+                    announced,
+                    timeoutNanos,
+                    false,
+                    AcknowledgementContent.NONE,
+                    false);
         }
 
         @Override
@@ -402,31 +388,6 @@ public sealed interface ReplicaMessage extends Message
             int zones,
             boolean synced)
             implements ForwardRequest {
-        /** Creates a message for a write that is as durable as its bucket. */
-        public Forward(
-                long request,
-                ReplicaId replica,
-                long fingerprint,
-                byte[] key,
-                Mutation write,
-                int quorum,
-                boolean strict,
-                long timeoutNanos,
-                long latestTimestamp,
-                int zones) {
-            this(
-                    request,
-                    replica,
-                    fingerprint,
-                    key,
-                    write,
-                    quorum,
-                    strict,
-                    timeoutNanos,
-                    latestTimestamp,
-                    zones,
-                    false);
-        }
 
         @Override
         public long bytes() {
@@ -501,10 +462,6 @@ public sealed interface ReplicaMessage extends Message
      */
     record ForwardDone(long request, ReplicaId replica, DotSet history, long timestamp, long total)
             implements ReplicaResponse {
-        /** Creates the response to a write that returns no total. */
-        public ForwardDone(long request, ReplicaId replica, DotSet history, long timestamp) {
-            this(request, replica, history, timestamp, 0);
-        }
 
         @Override
         public ForwardDone mapDots(UnaryOperator<DotSet> mapper) {

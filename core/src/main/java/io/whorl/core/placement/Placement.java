@@ -159,28 +159,4 @@ public final class Placement {
         return IntStream.rangeClosed(2, Math.min(members.size(), BucketOptions.MAX_REPLICAS))
                 .allMatch(replicas -> violations(ring, members, replicas).isEmpty());
     }
-
-    /**
-     * Returns the number of a bucket's replicas that move between two rings: those that a node stores in the new ring
-     * but not in the old one.
-     *
-     * @param from the old ring
-     * @param to the new ring
-     * @param replicas the bucket's N, at least 1
-     * @throws IllegalArgumentException if {@code replicas} is below 1, or the rings have different numbers of
-     *     partitions
-     */
-    public static int moves(Ring from, Ring to, int replicas) {
-        if (from.partitions() != to.partitions()) {
-            throw new IllegalArgumentException("the rings have " + from.partitions() + " and " + to.partitions()
-                    + " partitions; only rings with the same number of partitions can be compared");
-        }
-        int moves = 0;
-        for (int partition = 0; partition < to.partitions(); partition++) {
-            for (NodeId node : to.primaries(partition, replicas)) {
-                moves += from.isPrimary(node, partition, replicas) ? 0 : 1;
-            }
-        }
-        return moves;
-    }
 }

@@ -105,7 +105,7 @@ public final class LocalReplica {
      */
     boolean startRound() {
         pushableUpTo = latest;
-        latest = replica.repair().lastOwnContext();
+        latest = replica.store().lastOwnContext();
         return pushableUpTo != latest;
     }
 

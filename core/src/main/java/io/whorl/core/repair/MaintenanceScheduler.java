@@ -97,7 +97,7 @@ final class MaintenanceScheduler {
     private static boolean hasWork(Replica replica) {
         return replica.repair().isUnsettled()
                 || replica.repair().canDissolveRanges()
-                || replica.maintenance().canRestrip();
+                || replica.store().canRestrip();
     }
 
     private void step(LocalReplica local) {

@@ -323,7 +323,7 @@ public final class RepairExchange {
                 && (isOpen()
                         || receiver.isOpen()
                         || catchUp.isVerifying()
-                        || pushedUpTo < replica.repair().lastOwnContext()
+                        || pushedUpTo < replica.store().lastOwnContext()
                         || replica.repair().hasUnfinishedStream()
                         || hasMissingDots());
     }
@@ -403,8 +403,7 @@ public final class RepairExchange {
 
     /** Returns true if a record with its own context may still have to be pushed to the peer. */
     boolean hasToPush() {
-        return pushedUpTo < replica.repair().lastOwnContext()
-                || replica.repair().hasUnfinishedStream();
+        return pushedUpTo < replica.store().lastOwnContext() || replica.repair().hasUnfinishedStream();
     }
 
     /**

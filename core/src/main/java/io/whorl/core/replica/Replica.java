@@ -13,13 +13,11 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageEngine;
-import io.whorl.core.store.LockFreeReader;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.RetirementRules;
 import io.whorl.core.store.health.HealthTracker;
 import io.whorl.core.store.keyindex.KeyIndexBudget;
 import io.whorl.core.store.layout.ReplicaHealth;
-import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.store.records.RecordPage;
 import io.whorl.core.store.records.RecordRange;
 import io.whorl.core.store.seen.LogRetention;
@@ -143,11 +141,6 @@ public final class Replica implements SyncScheduler.Participant {
         store.commitWith(group, () -> onChange.accept(this));
     }
 
-    /** Makes the replica read and write its records with the codec of its lane. */
-    public void shareCodec(LaneRecordCodec codec) {
-        store.records().shareCodec(codec);
-    }
-
     /** Makes the replica keep its keys in memory while its records are large, within the budget of its lane. */
     public void indexKeys(KeyIndexBudget budget) {
         store.records().indexKeys(budget, isUntouched());
@@ -160,11 +153,6 @@ public final class Replica implements SyncScheduler.Participant {
     public boolean acceptsFrozenDots(DotSet frozenDots) {
         return frozenDots.isEmpty()
                 || RetirementRules.accepts(frozenDots, seen(), store.records().retiredActors());
-    }
-
-    /** Returns the reader through which other threads read this replica. */
-    public LockFreeReader lockFreeReader() {
-        return store.lockFreeReader();
     }
 
     /** Returns the steps of anti-entropy. */

@@ -193,11 +193,6 @@ public final class ReplicaMaintenance {
         return steps.call(() -> store.restrip(maxEntries));
     }
 
-    /** Returns true if {@link #restrip} has work to do. */
-    public boolean canRestrip() {
-        return store.canRestrip();
-    }
-
     // ---- actor retirement
 
     /**

@@ -2,7 +2,6 @@ package io.whorl.core.replica;
 
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.WriteBatch;
-import io.whorl.core.store.PlantedUnstoredWrite;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.RetirementHistory;
 import io.whorl.core.store.health.HealthTracker;
@@ -57,16 +56,6 @@ public final class ReplicaRepair {
     /** Returns the stripped record of a key, or the empty record if the key is absent. */
     public Record record(byte[] key) {
         return steps.call(() -> store.records().get(key));
-    }
-
-    /** Returns what the replica had seen of the actors that it has retired. */
-    public RetirementHistory retirementHistory() {
-        return store.retirement().history();
-    }
-
-    /** Returns the sequence number of the record whose own context grew most recently. See {@link #unseenContexts}. */
-    public long lastOwnContext() {
-        return store.lastOwnContext();
     }
 
     /**
@@ -165,10 +154,5 @@ public final class ReplicaRepair {
     /** Adds a peer's whole seen-set to the local one, without its records. Used only by a planted bug. */
     public void joinSeen(DotSet peerSeen) {
         steps.run(() -> store.joinSeen(peerSeen, new WriteBatch()));
-    }
-
-    /** Returns null unless a bug is planted; see {@link PlantedUnstoredWrite}. */
-    public PlantedUnstoredWrite plantedWrite() {
-        return store.plantedWrite();
     }
 }

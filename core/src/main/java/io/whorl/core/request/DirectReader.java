@@ -127,7 +127,7 @@ public final class DirectReader {
 
     /** Makes a replica available for direct reads. */
     public void add(Replica replica) {
-        set(replica.id(), new ReplicaEntry(replica.lockFreeReader()));
+        set(replica.id(), new ReplicaEntry(replica.store().lockFreeReader()));
     }
 
     /** Registers an idle replica, which is empty until it is {@linkplain #add added}. */
@@ -137,7 +137,7 @@ public final class DirectReader {
 
     /** Removes a replica that is about to be erased. */
     public void remove(Replica replica) {
-        replica.lockFreeReader().close();
+        replica.store().lockFreeReader().close();
         set(replica.id(), null);
     }
 

@@ -365,7 +365,7 @@ final class ReplicaRoster {
                 ? Replica.open(id, bucket, storage, actor, retirement.retiredActors(), bugs)
                 : Replica.create(id, bucket, storage, actor, retirement.retiredActors(), bugs);
         retirement.applyTo(replica);
-        replica.shareCodec(codec);
+        replica.store().records().shareCodec(codec);
         replica.indexKeys(keyIndexes);
         replica.commitWith(commits, syncs::markDirty);
         replicas.add(replica);

@@ -74,16 +74,6 @@ public record ChangePlan(
     }
 
     /**
-     * Returns the number of replicas that are copied between nodes. A move counts once for each bucket that it affects.
-     */
-    public long replicasCopied() {
-        return moves.stream()
-                .filter(UpcomingMove::copiesData)
-                .mapToLong(move -> move.buckets().size())
-                .sum();
-    }
-
-    /**
      * Runs all remaining moves on the draft and returns them. Partitions are independent of each other, so each round
      * starts and finishes one move per partition.
      */

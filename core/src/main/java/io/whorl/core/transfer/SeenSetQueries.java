@@ -67,10 +67,6 @@ final class SeenSetQueries {
         return true;
     }
 
-    boolean hasResponded(NodeId node) {
-        return responses.containsKey(node);
-    }
-
     boolean hasStopped(NodeId node) {
         return responses.containsKey(node) && responses.get(node).stopped();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.admission.ParkedMessages.ParkedMessage;
 import io.whorl.core.message.Delivery;
+import io.whorl.core.message.Envelope;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
@@ -16,7 +17,9 @@ class ParkedMessagesTest {
     private static ParkedMessage read(long epoch, long since, long timeout) {
         return new ParkedMessage(
                 new Delivery(
-                        PEER, 7, epoch, 0, new ReplicaMessage.Read(1, ID, 2, new byte[10], true, true, timeout), since),
+                        new Delivery.DeliverySource(PEER, 7, since),
+                        new Envelope(
+                                0, epoch, 0, new ReplicaMessage.Read(1, ID, 2, new byte[10], true, true, timeout))),
                 Runnable::run);
     }
 

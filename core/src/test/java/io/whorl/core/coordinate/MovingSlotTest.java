@@ -86,7 +86,8 @@ class MovingSlotTest extends MovingSlotFixture {
                         true,
                         TIMEOUT,
                         0,
-                        1));
+                        1,
+                        false));
         world.run(10);
         assertThat(epochs.rejectionsOf(incoming))
                 .containsExactly(RejectionReason.NOT_A_HOLDER, RejectionReason.NOT_A_HOLDER);

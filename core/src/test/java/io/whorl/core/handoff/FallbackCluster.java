@@ -126,7 +126,8 @@ final class FallbackCluster {
                         record,
                         DotSet.empty(),
                         announced,
-                        0));
+                        0,
+                        false));
         world.run(10);
         return new HintRequest(request, id);
     }

@@ -10,7 +10,7 @@ class HandoffLogTest {
     private static final long SECOND = 1_000_000_000L;
     private static final NodeId TARGET = new NodeId(1);
 
-    private final HintBudget budget = new HintBudget(HintOptions.DEFAULT);
+    private final HintBudget budget = new HintBudget(HintOptions.DEFAULT, delta -> true);
 
     @Test
     void one_line_per_target_and_minute_reports_all_hints() {

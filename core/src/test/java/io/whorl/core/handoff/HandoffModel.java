@@ -142,7 +142,7 @@ final class HandoffModel {
         fallback.meters = new Meters();
         fallback.hints = HintStore.open(
                 fallback.storage,
-                new HintBudget(HintOptions.DEFAULT),
+                new HintBudget(HintOptions.DEFAULT, delta -> true),
                 fallback.run,
                 partition -> true,
                 fallback.meters,

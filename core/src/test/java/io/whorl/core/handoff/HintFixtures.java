@@ -52,7 +52,7 @@ final class HintFixtures {
     /** Reopens the store as the given incarnation. */
     void restart(long incarnation) {
         meters = new Meters();
-        budget = new HintBudget(options);
+        budget = new HintBudget(options, delta -> true);
         hints = HintStore.open(storage, budget, incarnation, partition -> true, meters, PlantedBugs.of(bug));
     }
 

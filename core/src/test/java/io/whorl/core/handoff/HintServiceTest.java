@@ -96,7 +96,8 @@ class HintServiceTest {
                             Record.empty(),
                             DotSet.empty(),
                             DotSet.empty(),
-                            0));
+                            0,
+                            false));
             world.run(10);
         }
         assertThat(cluster.rejections())
@@ -117,7 +118,8 @@ class HintServiceTest {
                         Record.empty(),
                         DotSet.empty(),
                         DotSet.empty(),
-                        0));
+                        0,
+                        false));
         world.run(10);
         assertThat(cluster.rejections()).containsExactly(RejectionReason.NOT_A_HOLDER);
     }

@@ -263,7 +263,7 @@ class HintStoreTest {
                         A, new ReplicaId(1, partition), bytes("k" + i), record(dot(i + 1), "v"), DotSet.empty());
             }
         }
-        HintBudget budget = new HintBudget(HintOptions.DEFAULT);
+        HintBudget budget = new HintBudget(HintOptions.DEFAULT, delta -> true);
         node.storage.reads = 0;
         HintStore ofOneLane =
                 HintStore.open(node.storage, budget, RUN, partition -> partition == 5, new Meters(), PlantedBugs.NONE);

@@ -33,7 +33,7 @@ class FailureDetectorPropertyTest {
             } else {
                 victim.crashSilently();
             }
-            long bound = SETTINGS.maxFailureDetectionTime(network.processes.size());
+            long bound = maxFailureDetectionTime(network.processes.size());
             assertThat(network.runUntil(() -> network.allSee(victim, PeerStatus.DEAD), bound))
                     .as("seed %d, %d members", seed, network.processes.size())
                     .isTrue();
@@ -149,7 +149,7 @@ class FailureDetectorPropertyTest {
             }
             DetectorProcess first = network.processes.get(0);
             DetectorProcess last = network.processes.get(network.processes.size() - 1);
-            long bound = SETTINGS.maxFailureDetectionTime(network.processes.size());
+            long bound = maxFailureDetectionTime(network.processes.size());
             assertThat(network.runUntil(
                             () -> first.statusOf(last) == PeerStatus.DEAD && last.statusOf(first) == PeerStatus.DEAD,
                             bound))
@@ -260,5 +260,15 @@ class FailureDetectorPropertyTest {
                     .as("seed %d", seed)
                     .isTrue();
         }
+    }
+
+    /**
+     * Returns the maximum time until every member that is not isolated declares a crashed member dead, even at the
+     * maximum local health multiplier. It covers the wait for the member's turn, the probe, and the maximum suspicion
+     * timeout, which restarts if the observer was isolated in the meantime.
+     */
+    private static long maxFailureDetectionTime(int members) {
+        long maxInterval = SETTINGS.interval() * (1 + LivenessSettings.MAX_HEALTH_MULTIPLIER);
+        return 2L * members * maxInterval + 2 * maxInterval + 2 * SETTINGS.maxSuspicionTimeout(members);
     }
 }

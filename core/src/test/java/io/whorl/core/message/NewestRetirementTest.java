@@ -49,7 +49,7 @@ class NewestRetirementTest {
         return List.of(
                 replicate(record, set(generators), set(generators)),
                 new ReplicaMessage.ReadResponse(1, REPLICA, record, set(generators)),
-                new StoreHint(1, REPLICA, 2, new NodeId(3), KEY, record, set(generators), set(generators), 4),
+                new StoreHint(1, REPLICA, 2, new NodeId(3), KEY, record, set(generators), set(generators), 4, false),
                 new ReplicaMessage.Read(1, REPLICA, 2, KEY, true, false, 3),
                 new ReplicaMessage.Acknowledge(1, REPLICA),
                 new ReplicaMessage.Acknowledge(1, REPLICA, record, set(generators)),
@@ -63,7 +63,7 @@ class NewestRetirementTest {
     }
 
     private static ReplicaMessage.Forward forward(Mutation write) {
-        return new ReplicaMessage.Forward(1, REPLICA, 2, KEY, write, 2, true, 3, 4, 1);
+        return new ReplicaMessage.Forward(1, REPLICA, 2, KEY, write, 2, true, 3, 4, 1, false);
     }
 
     private static DotSet set(Generators generators) {

@@ -79,7 +79,7 @@ class PlacementZonesTest {
             for (int step = 0; step < 15; step++) {
                 change(members, nonMembers, random);
                 Ring next = Placement.plan(members, partitions, Optional.of(ring));
-                assertThat(10 * Placement.moves(ring, next, 3))
+                assertThat(10 * moves(ring, next, 3))
                         .as("ten times the number of moves, seed %d, step %d, %d members", seed, step, members.size())
                         .isLessThanOrEqualTo(12 * minMoves(ring, members, 3) + 10);
                 ring = next;
@@ -194,11 +194,11 @@ class PlacementZonesTest {
         List<NodeId> ids = inZones(3, "").stream().map(Member::id).toList();
         Ring from = Ring.of(List.of(List.of(ids.get(0), ids.get(1)), List.of(ids.get(1), ids.get(2))));
         Ring to = Ring.of(List.of(List.of(ids.get(1), ids.get(0)), List.of(ids.get(1), ids.get(0))));
-        assertThat(Placement.moves(from, to, 1)).isEqualTo(1);
-        assertThat(Placement.moves(from, to, 2)).isEqualTo(1);
-        assertThat(Placement.moves(from, from, 2)).isZero();
+        assertThat(moves(from, to, 1)).isEqualTo(1);
+        assertThat(moves(from, to, 2)).isEqualTo(1);
+        assertThat(moves(from, from, 2)).isZero();
         Ring other = Ring.of(List.of(List.of(ids.get(0))));
-        assertThatThrownBy(() -> Placement.moves(from, other, 1))
+        assertThatThrownBy(() -> moves(from, other, 1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("2 and 1 partitions");
     }
@@ -256,5 +256,29 @@ class PlacementZonesTest {
                         .isBetween(shares.min(node), shares.max(node));
             }
         }
+    }
+
+    /**
+     * Returns the number of a bucket's replicas that move between two rings: those that a node stores in the new ring
+     * but not in the old one.
+     *
+     * @param from the old ring
+     * @param to the new ring
+     * @param replicas the bucket's N, at least 1
+     * @throws IllegalArgumentException if {@code replicas} is below 1, or the rings have different numbers of
+     *     partitions
+     */
+    private static int moves(Ring from, Ring to, int replicas) {
+        if (from.partitions() != to.partitions()) {
+            throw new IllegalArgumentException("the rings have " + from.partitions() + " and " + to.partitions()
+                    + " partitions; only rings with the same number of partitions can be compared");
+        }
+        int moves = 0;
+        for (int partition = 0; partition < to.partitions(); partition++) {
+            for (NodeId node : to.primaries(partition, replicas)) {
+                moves += from.isPrimary(node, partition, replicas) ? 0 : 1;
+            }
+        }
+        return moves;
     }
 }

@@ -11,6 +11,7 @@ import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
 import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;
 import io.whorl.core.message.RegisterMessage.RegisterWriterStatus;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.store.StoredRegisters;
@@ -209,7 +210,15 @@ class WriterSuccessionTest {
                 CALLER,
                 CALLER.value(),
                 new RegisterWriterRequest(
-                        number, PARTITION, type, WorldNode.bytes(key), expected, number, value, WorldNode.TIMEOUT));
+                        number,
+                        PARTITION,
+                        type,
+                        WorldNode.bytes(key),
+                        expected,
+                        number,
+                        value,
+                        WorldNode.TIMEOUT,
+                        RegisterAttributes.NONE));
         return number;
     }
 

@@ -131,23 +131,23 @@ class PartialStreamsTest {
     void a_record_that_replaces_another_missed_write_is_stored_with_its_own_context() {
         source.put(0, key(400), "replaced");
         overwriteEveryFourthKey();
-        long before = receiver.replica(0).repair().lastOwnContext();
+        long before = receiver.replica(0).store().lastOwnContext();
         reconnect();
         cluster.run(10);
 
-        assertThat(receiver.replica(0).repair().lastOwnContext() - before).isEqualTo(1 + missedKeysInFullPages());
+        assertThat(receiver.replica(0).store().lastOwnContext() - before).isEqualTo(1 + missedKeysInFullPages());
         assertConverged();
     }
 
     @Test
     void the_records_of_full_pages_are_stored_with_their_own_contexts() {
         overwriteEveryFourthKey();
-        long before = receiver.replica(0).repair().lastOwnContext();
+        long before = receiver.replica(0).store().lastOwnContext();
         reconnectUntilFirstPartialPage();
         pruneAMissedWrite();
         cluster.run(10);
 
-        assertThat(receiver.replica(0).repair().lastOwnContext() - before).isGreaterThan(MISSED / 2);
+        assertThat(receiver.replica(0).store().lastOwnContext() - before).isGreaterThan(MISSED / 2);
         assertConverged();
     }
 

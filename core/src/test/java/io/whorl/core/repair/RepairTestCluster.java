@@ -8,6 +8,7 @@ import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
 import io.whorl.core.feature.expiry.SweepScheduler;
 import io.whorl.core.message.Delivery;
+import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RepairMessage;
@@ -246,11 +247,23 @@ final class RepairTestCluster {
             } else if (message instanceof RepairMessage.PushResponse m) {
                 repair.onResponse(from.id, m);
             } else if (message instanceof RepairMessage.Push m) {
-                repair.serve(new Delivery(from.id, fromRun, state.epoch(), 0, m, 0), replicas.get(m.replica()), m);
+                repair.serve(
+                        new Delivery(
+                                new Delivery.DeliverySource(from.id, fromRun, 0), new Envelope(0, state.epoch(), 0, m)),
+                        replicas.get(m.replica()),
+                        m);
             } else if (message instanceof TransferMessage.Pull m) {
-                repair.serve(new Delivery(from.id, fromRun, state.epoch(), 0, m, 0), replicas.get(m.replica()), m);
+                repair.serve(
+                        new Delivery(
+                                new Delivery.DeliverySource(from.id, fromRun, 0), new Envelope(0, state.epoch(), 0, m)),
+                        replicas.get(m.replica()),
+                        m);
             } else if (message instanceof TransferMessage.Stream m) {
-                repair.serve(new Delivery(from.id, fromRun, state.epoch(), 0, m, 0), replicas.get(m.replica()), m);
+                repair.serve(
+                        new Delivery(
+                                new Delivery.DeliverySource(from.id, fromRun, 0), new Envelope(0, state.epoch(), 0, m)),
+                        replicas.get(m.replica()),
+                        m);
             } else {
                 repair.onResponse(from.id, (ReplicaMessage) message);
             }

@@ -440,7 +440,7 @@ class ReplicaModelTest {
                             compare(node);
                         }
                     }
-                    while (node.replica.maintenance().canRestrip()) {
+                    while (node.replica.store().canRestrip()) {
                         node.replica.maintenance().restrip(2);
                     }
                 }

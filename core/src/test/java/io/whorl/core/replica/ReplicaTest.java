@@ -73,12 +73,12 @@ class ReplicaTest {
         Dot dot = new Dot(other, 5);
         Record record = Record.empty().put(DotSet.range(other, 1, 2), dot, bytes("v"), 1, 1);
         replica.receive(List.of(new IncomingRecord(bytes("k"), record, DotSet.of(dot))));
-        long sequence = replica.repair().lastOwnContext();
+        long sequence = replica.store().lastOwnContext();
 
         new ExpirySweeper(replica, PlantedBugs.NONE).sweep(600_000, 10, true);
 
         assertThat(replica.excerpt(bytes("k")).filled()).isEqualTo(new Record(List.of(), record.history()));
-        assertThat(replica.repair().lastOwnContext()).isPositive().isEqualTo(sequence);
+        assertThat(replica.store().lastOwnContext()).isPositive().isEqualTo(sequence);
     }
 
     @Test
@@ -197,7 +197,7 @@ class ReplicaTest {
         }
         int scans = storage.scans;
         backwards.forEach(item -> replica.receive(List.of(item)));
-        assertThat(replica.maintenance().canRestrip())
+        assertThat(replica.store().canRestrip())
                 .as("the base covers all of the records")
                 .isTrue();
         int reads = storage.reads;
@@ -244,7 +244,7 @@ class ReplicaTest {
         replica = open(storage, 3);
         replica.receive(List.of(late));
         while (replica.maintenance().restrip(7)) {
-            assertThat(replica.maintenance().canRestrip()).isTrue();
+            assertThat(replica.store().canRestrip()).isTrue();
         }
         assertThat(storage.entries(Space.RECORDS)).hasSize(1);
         assertThat(storage.entries(Space.META).keySet()).noneMatch(key -> key.bytes()[0] == 'r');
@@ -501,7 +501,7 @@ class ReplicaTest {
             replica.receive(List.of(records.get(i)));
         }
         while (replica.maintenance().restrip(5)) {
-            assertThat(replica.maintenance().canRestrip()).isTrue();
+            assertThat(replica.store().canRestrip()).isTrue();
         }
         assertThat(replica.excerpt(bytes("k"))).isEqualTo(source.excerpt(bytes("k")));
         int batches = storage.batches();

@@ -52,7 +52,7 @@ class StreamMergerTest {
 
         assertThat(storedBytes("a")).isSameAs(first);
         assertThat(stored("a").context()).isEqualTo(DotSet.empty());
-        assertThat(receiver.maintenance().canRestrip()).isFalse();
+        assertThat(receiver.store().canRestrip()).isFalse();
         assertThat(receiver.repair().hasUnfinishedStream()).isFalse();
         assertThat(storage.entries(Space.META).keySet()).noneMatch(key -> key.bytes()[0] == 't');
     }

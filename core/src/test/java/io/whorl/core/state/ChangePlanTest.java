@@ -94,7 +94,11 @@ class ChangePlanTest {
                         .filter(move -> move.incoming().equals(Optional.of(fourth)))
                         .count())
                 .isEqualTo(192);
-        assertThat(plan.replicasCopied()).isLessThanOrEqualTo(192 * 12 / 10);
+        assertThat(plan.moves().stream()
+                        .filter(UpcomingMove::copiesData)
+                        .mapToLong(move -> move.buckets().size())
+                        .sum())
+                .isLessThanOrEqualTo(192 * 12 / 10);
     }
 
     private void begin(int seed) {

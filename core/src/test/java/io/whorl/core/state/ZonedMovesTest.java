@@ -75,7 +75,11 @@ class ZonedMovesTest {
 
         assertThat(Placement.isEven(plan.ring(), members)).isTrue();
         assertThat(plan.after().values()).containsOnly(PARTITIONS / 2L);
-        assertThat(plan.replicasCopied()).isBetween(1L, (long) PARTITIONS);
+        assertThat(plan.moves().stream()
+                        .filter(UpcomingMove::copiesData)
+                        .mapToLong(move -> move.buckets().size())
+                        .sum())
+                .isBetween(1L, (long) PARTITIONS);
         ClusterState rebalanced = state.after(new ClusterChange.Rebalance()).state();
         assertThat(rebalanced.after(new ClusterChange.Rebalance()).verdict()).isEqualTo(ClusterChange.ALREADY_APPLIED);
     }

@@ -407,7 +407,8 @@ class StalledMoveTest {
                                 Record.empty(),
                                 DotSet.empty(),
                                 DotSet.empty(),
-                                SECOND)));
+                                SECOND,
+                                false)));
         world.run(500);
         assertThat(world.sent)
                 .anyMatch(message -> message.from() == leaving

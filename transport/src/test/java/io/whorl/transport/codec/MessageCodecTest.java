@@ -70,7 +70,7 @@ class MessageCodecTest {
                         5, replica, 6, new byte[] {7}, Record.empty(), DotSet.empty(), DotSet.empty(), 8)))
                 .isEqualTo("2a2108051204080310041906000000000000002201072a030100003201003a01004008");
         assertThat(hex(new ReplicaMessage.Forward(
-                        5, replica, 6, new byte[] {7}, Mutation.put(new byte[] {8}, 9), 2, true, 10, 11, 1)))
+                        5, replica, 6, new byte[] {7}, Mutation.put(new byte[] {8}, 9), 2, true, 10, 11, 1, false)))
                 .isEqualTo(
                         "422c08051204080310041906000000000000002201072a050a010818093002380a410b0000000000000048015001");
     }
@@ -85,7 +85,10 @@ class MessageCodecTest {
             Mutation write =
                     read == null ? Mutation.delete(DotSet.empty()) : Mutation.deleteIfUnchanged(DotSet.empty(), read);
             byte[] bytes = MessageCodec.encode(new Envelope(
-                    0, 0, new ReplicaMessage.Forward(1, new ReplicaId(1, 1), 2, new byte[1], write, 2, true, 3, 4, 1)));
+                    0,
+                    0,
+                    new ReplicaMessage.Forward(
+                            1, new ReplicaId(1, 1), 2, new byte[1], write, 2, true, 3, 4, 1, false)));
             ReplicaMessage.Forward decoded = (ReplicaMessage.Forward)
                     MessageCodec.decode(bytes).orElseThrow().message();
             assertThat(decoded.write().read()).isEqualTo(read);

@@ -202,7 +202,15 @@ public final class MessageGenerator extends ValueGenerator {
                     positive(),
                     flag()),
             () -> new RegisterWriterRequest(
-                    number(), replica(), RegisterOperationType.REPLACE, bytes(), positive(), 7, bytes(), positive()),
+                    number(),
+                    replica(),
+                    RegisterOperationType.REPLACE,
+                    bytes(),
+                    positive(),
+                    7,
+                    bytes(),
+                    positive(),
+                    RegisterAttributes.NONE),
             () -> new RegisterWriterRequest(
                     number(),
                     replica(),

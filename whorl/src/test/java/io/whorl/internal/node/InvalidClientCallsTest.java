@@ -116,7 +116,7 @@ class InvalidClientCallsTest {
                     new ScanCall(plain, 8, range(KEY, 1), OPTIONS),
                     new ScanCall(plain, 0, range(null, 1), OPTIONS),
                     new ScanCall(plain, 0, range(KEY, -1), OPTIONS),
-                    new ScanCall(plain, 0, new ScanRange(KEY, null, 2, true, List.of(NEXT, KEY)), OPTIONS),
+                    new ScanCall(plain, 0, new ScanRange(KEY, null, 2, true, List.of(NEXT, KEY), false), OPTIONS),
                     new WriteCall(plain, KEY, putWith(null, -1), OPTIONS, 0),
                     new WriteCall(plain, KEY, putWith(null, Long.MAX_VALUE), OPTIONS, 0),
                     new WriteCall(

@@ -112,7 +112,7 @@ final class ChangeReader {
         }
         missing.entries().forEach(entry -> add(entry.key(), entry.record(), dotsToName(entry)));
         if (bugs.has(PlantedBug.DELIVERED_BEFORE_STORED)) {
-            complete = PlantedUnstoredWrite.deliver(replica.repair().plantedWrite(), seen, query.position(), this::add)
+            complete = PlantedUnstoredWrite.deliver(replica.store().plantedWrite(), seen, query.position(), this::add)
                     .orElse(complete);
         }
         long cursor = missing.more() ? contextCursor() : addOwnContexts(maxBytes);
@@ -125,7 +125,7 @@ final class ChangeReader {
             missing.entries().forEach(entry -> covered.join(entry.dots()));
             return served(covered.build(), cursor, true, NO_KEY);
         }
-        return served(complete, cursor, cursor < replica.repair().lastOwnContext(), NO_KEY);
+        return served(complete, cursor, cursor < replica.store().lastOwnContext(), NO_KEY);
     }
 
     private DotSet position() {
@@ -139,7 +139,7 @@ final class ChangeReader {
     /** Reads the stored history only if actors were retired after the set's mark. */
     private RetirementHistory historySince(DotSet followed) {
         return followed.retiredThrough() < seen.retiredThrough()
-                ? replica.repair().retirementHistory()
+                ? replica.store().retirement().history()
                 : RetirementHistory.NONE;
     }
 
@@ -155,7 +155,7 @@ final class ChangeReader {
      * Returns the new cursor.
      */
     private long addOwnContexts(int maxBytes) {
-        long last = replica.repair().lastOwnContext();
+        long last = replica.store().lastOwnContext();
         if (bugs.has(PlantedBug.REPAIRED_DELETE_NOT_DELIVERED)) {
             return last;
         }
@@ -180,7 +180,7 @@ final class ChangeReader {
             return without(FollowStatus.RETIRED);
         }
         boolean firstPage = query.listFrom().length == 0;
-        long cursor = firstPage ? replica.repair().lastOwnContext() : contextCursor();
+        long cursor = firstPage ? replica.store().lastOwnContext() : contextCursor();
         byte[] from = firstPage ? query.prefix() : query.listFrom();
         if (query.mode() == FollowMode.SKIP || !hasPrefix(from)) {
             return served(DotSet.empty(), cursor, false, NO_KEY);

@@ -210,8 +210,7 @@ final class FollowService {
         boolean isComplete = query.mode() != FollowMode.SURVEY
                 && result.status() == FollowStatus.SERVED
                 && !result.more()
-                && (replica == null
-                        || result.contextCursor() >= replica.repair().lastOwnContext());
+                && (replica == null || result.contextCursor() >= replica.store().lastOwnContext());
         long stamp = isComplete ? stamps.issue(id, replica) : StampTable.NONE;
         updateWatcher(id);
         boolean hasLoss = isLost.test(id);
@@ -294,7 +293,7 @@ final class FollowService {
     private void updateWatcher(ReplicaId id) {
         Replica replica = openReplica(id);
         if (replica != null) {
-            replica.lockFreeReader().watch(isAwaited(id) ? () -> onChanged(id) : null);
+            replica.store().lockFreeReader().watch(isAwaited(id) ? () -> onChanged(id) : null);
         }
     }
 

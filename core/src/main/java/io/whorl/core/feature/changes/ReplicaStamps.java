@@ -26,7 +26,7 @@ final class ReplicaStamps {
         static StampedState of(Replica replica) {
             return replica == null
                     ? EMPTY
-                    : new StampedState(replica.seen(), replica.repair().lastOwnContext());
+                    : new StampedState(replica.seen(), replica.store().lastOwnContext());
         }
     }
 

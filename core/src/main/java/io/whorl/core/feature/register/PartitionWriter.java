@@ -114,7 +114,8 @@ final class PartitionWriter {
         if (partition.replica() == null || !partition.slots().completeNodes().contains(context.self())) {
             reject(operation, "node " + context.self() + " has no complete replica of partition " + id.partition());
         } else if (!partition.isUsable()) {
-            partition.whenDurable(() -> respond(operation, RegisterWriterStatus.UNABLE, majorityLostMessage(id)));
+            partition.whenDurable(
+                    () -> respond(operation, RegisterWriterStatus.UNABLE, RegisterPoll.majorityLostMessage(id)));
         } else if (request.type() != RegisterOperationType.SETTLE && !reachesMajority()) {
             // Not for SETTLE, whose caller takes UNABLE from all replicas to mean that the registers are lost.
             respond(operation, RegisterWriterStatus.UNABLE, noMajorityMessage());
@@ -171,28 +172,7 @@ final class PartitionWriter {
                 request,
                 operation.deadline(),
                 () -> respond(operation, RegisterWriterStatus.LOST, blockedMessage()),
-                (reply, version, value, age, unappliedAfter, attributes) -> context.respond(
-                        operation.from(),
-                        operation.incarnation(),
-                        new RegisterWriterResponse(
-                                request.request(),
-                                id,
-                                reply,
-                                version,
-                                value,
-                                switch (reply) {
-                                    case REFUSED -> "the operation timed out in the queue, or the term ended first";
-                                    case UNABLE -> majorityLostMessage(id);
-                                    default -> "";
-                                },
-                                age,
-                                unappliedAfter,
-                                attributes))));
-    }
-
-    static String majorityLostMessage(ReplicaId id) {
-        return "a majority of the replicas of the registers of partition " + id.partition()
-                + " was lost, so their values are unknown; accept the loss on each node whose status reports it";
+                response -> context.respond(operation.from(), operation.incarnation(), response)));
     }
 
     private void reject(PendingOperation operation, String reason) {
@@ -339,7 +319,7 @@ final class PartitionWriter {
             return;
         }
         partition.whenDurable(() -> unsettled.forEach(
-                operation -> respond(operation, RegisterWriterStatus.STANDS, majorityLostMessage(id))));
+                operation -> respond(operation, RegisterWriterStatus.STANDS, RegisterPoll.majorityLostMessage(id))));
     }
 
     /** Backs off because another node is the writer. This node tries again shortly if operations are still waiting. */

@@ -6,6 +6,7 @@ import io.whorl.core.feature.register.RecentChanges.CommittedChange;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
+import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;
 import io.whorl.core.message.RegisterMessage.RegisterWriterStatus;
 import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.consensus.RegisterAttributes;
@@ -16,6 +17,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Executes a caller's operation on a register, on the partition's writer.
@@ -42,7 +44,7 @@ final class RegisterExecution implements WriterTask {
     private final ByteKey key;
     private final RegisterWriterRequest request;
     private final long deadline;
-    private final ExecutionListener listener;
+    private final Consumer<RegisterWriterResponse> listener;
 
     /** Runs once if the execution has to wait for replicas that cannot store or read. */
     private final Runnable onBlocked;
@@ -56,25 +58,6 @@ final class RegisterExecution implements WriterTask {
     private RegisterAge age = RegisterAge.UNKNOWN;
     private RegisterAttributes attributes = RegisterAttributes.NONE;
 
-    /** Receives the outcome of the execution. */
-    interface ExecutionListener {
-        /**
-         * @param reply the outcome
-         * @param version the register's version
-         * @param value the register's current value; null if it has none, or if the change was applied
-         * @param age how long the register has had that value
-         * @param unappliedAfter a version after which no change of the register was made by this operation
-         * @param attributes the attributes of that value
-         */
-        void onCompleted(
-                RegisterWriterStatus reply,
-                long version,
-                byte[] value,
-                RegisterAge age,
-                long unappliedAfter,
-                RegisterAttributes attributes);
-    }
-
     /** @param deadline the lane's time after which neither the execution nor its change starts */
     RegisterExecution(
             RegisterContext context,
@@ -82,7 +65,7 @@ final class RegisterExecution implements WriterTask {
             RegisterWriterRequest request,
             long deadline,
             Runnable onBlocked,
-            ExecutionListener listener) {
+            Consumer<RegisterWriterResponse> listener) {
         this.context = context;
         this.writer = writer;
         this.key = new ByteKey(request.key());
@@ -317,14 +300,26 @@ final class RegisterExecution implements WriterTask {
     }
 
     private void end(RegisterWriterStatus reply, long version, byte[] value, long unappliedAfter) {
-        listener.onCompleted(
+        respond(reply, version, value, unappliedAfter);
+        writer.onTaskDone(this);
+    }
+
+    private void respond(RegisterWriterStatus reply, long version, byte[] value, long unappliedAfter) {
+        String detail = switch (reply) {
+            case REFUSED -> "the operation timed out in the queue, or the term ended first";
+            case UNABLE -> RegisterPoll.majorityLostMessage(request.replica());
+            default -> "";
+        };
+        listener.accept(new RegisterWriterResponse(
+                request.request(),
+                request.replica(),
                 reply,
                 version,
                 value,
+                detail,
                 value == null ? RegisterAge.UNKNOWN : age,
                 unappliedAfter,
-                value == null ? RegisterAttributes.NONE : attributes);
-        writer.onTaskDone(this);
+                value == null ? RegisterAttributes.NONE : attributes));
     }
 
     @Override
@@ -339,12 +334,6 @@ final class RegisterExecution implements WriterTask {
     public void abandon() {
         RegisterWriterStatus notApplied =
                 writer.isMajorityLost() ? RegisterWriterStatus.UNABLE : RegisterWriterStatus.REFUSED;
-        listener.onCompleted(
-                changing ? RegisterWriterStatus.LOST : notApplied,
-                0,
-                null,
-                RegisterAge.UNKNOWN,
-                0,
-                RegisterAttributes.NONE);
+        respond(changing ? RegisterWriterStatus.LOST : notApplied, 0, null, 0);
     }
 }

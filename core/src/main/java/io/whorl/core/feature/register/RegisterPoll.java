@@ -381,4 +381,9 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
                 .max()
                 .orElse(0);
     }
+
+    static String majorityLostMessage(ReplicaId id) {
+        return "a majority of the replicas of the registers of partition " + id.partition()
+                + " was lost, so their values are unknown; accept the loss on each node whose status reports it";
+    }
 }

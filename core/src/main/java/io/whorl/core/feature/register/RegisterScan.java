@@ -154,7 +154,7 @@ final class RegisterScan implements RegisterRequestTable.ResponseListener {
                     Outcome.NOT_APPLIED,
                     0,
                     RegisterChange.majorityOf(slots),
-                    PartitionWriter.majorityLostMessage(id)));
+                    RegisterPoll.majorityLostMessage(id)));
             return true;
         }
         boolean hasQuorum = poll.isMajority();

@@ -75,7 +75,7 @@ public final class KeyCounts {
         if (repair.hasUnfinishedStream()) {
             return false;
         }
-        long last = repair.lastOwnContext();
+        long last = replica.store().lastOwnContext();
         UnseenContextPage unseen = repair.unseenContexts(0, last, 1);
         return unseen.entries().isEmpty() && unseen.upTo() == last;
     }

@@ -102,31 +102,14 @@ public final class QuorumScan extends QuorumRead<QuorumScan.ScanResult> {
             boolean count,
             int maxValueBytes) {
 
-        /** Creates a range with the default limit of bytes. */
-        public ScanRange(
-                byte[] from,
-                byte[] to,
-                int maxKeys,
-                boolean values,
-                List<byte[]> keys,
-                boolean descending,
-                boolean count) {
-            this(from, to, maxKeys, values, keys, descending, count, 0);
-        }
-
         /** Creates a range whose keys are listed. */
         public ScanRange(byte[] from, byte[] to, int maxKeys, boolean values, List<byte[]> keys, boolean descending) {
-            this(from, to, maxKeys, values, keys, descending, false);
-        }
-
-        /** Creates an ascending range. */
-        public ScanRange(byte[] from, byte[] to, int maxKeys, boolean values, List<byte[]> keys) {
-            this(from, to, maxKeys, values, keys, false);
+            this(from, to, maxKeys, values, keys, descending, false, 0);
         }
 
         /** Creates a range that includes all keys between its bounds. */
         public ScanRange(byte[] from, byte[] to, int maxKeys, boolean values) {
-            this(from, to, maxKeys, values, List.of());
+            this(from, to, maxKeys, values, List.of(), false);
         }
 
         /** Returns a range that reads only the given keys, with their values. */
@@ -141,7 +124,7 @@ public final class QuorumScan extends QuorumRead<QuorumScan.ScanResult> {
 
         /** Returns this range for a count. */
         public ScanRange counting() {
-            return new ScanRange(from, to, maxKeys, false, keys, descending, true);
+            return new ScanRange(from, to, maxKeys, false, keys, descending, true, 0);
         }
     }
 

@@ -2,6 +2,7 @@ package io.whorl.core.coordinate.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.ReplicaMessage.Replicate;
 import io.whorl.core.replica.RecordExcerpt;
 import io.whorl.core.ring.ReplicaId;
@@ -32,7 +33,9 @@ class ConflictReportCacheTest {
                 DotSet.empty(),
                 DotSet.empty(),
                 1,
-                reportSiblings);
+                reportSiblings,
+                AcknowledgementContent.NONE,
+                false);
     }
 
     @Test

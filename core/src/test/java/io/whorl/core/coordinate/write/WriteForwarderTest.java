@@ -199,7 +199,8 @@ public class WriteForwarderTest {
                 false,
                 1_000_000_000L,
                 0,
-                1);
+                1,
+                false);
         world.deliver(new SentMessage(
                 sent.from(),
                 sent.fromIncarnation(),

@@ -43,7 +43,7 @@ class LockFreeReaderRaceTest {
 
         @Override
         public void verify() {
-            require(replica.lockFreeReader().read(KEY, true).siblings().isEmpty(), "the delete is visible");
+            require(replica.store().lockFreeReader().read(KEY, true).siblings().isEmpty(), "the delete is visible");
         }
     }
 
@@ -51,12 +51,12 @@ class LockFreeReaderRaceTest {
         Replica replica = Replica.open(
                 new ReplicaId(1, 0), BUCKET, new OneValueEngine(), ACTOR, RetiredIncarnations.none(), PlantedBugs.NONE);
         replica.write(KEY, Mutation.put(new byte[1], 0), 1);
-        require(replica.lockFreeReader().read(KEY, true) != null, "an idle replica is read without its lane");
+        require(replica.store().lockFreeReader().read(KEY, true) != null, "an idle replica is read without its lane");
         return replica;
     }
 
     private static void read(Replica replica) {
-        Record record = replica.lockFreeReader().read(KEY, true);
+        Record record = replica.store().lockFreeReader().read(KEY, true);
         if (record != null) {
             boolean hasSeenDelete = record.history().base(ACTOR) == 2;
             require(record.siblings().isEmpty() == hasSeenDelete, "the value is absent exactly if the delete is seen");

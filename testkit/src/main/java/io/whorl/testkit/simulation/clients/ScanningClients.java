@@ -152,7 +152,8 @@ public final class ScanningClients {
     private static ScanRange beyond(ScanRange range, byte[] key) {
         byte[] from = range.descending() ? range.from() : Arrays.copyOf(key, key.length + 1);
         byte[] to = range.descending() ? key : range.to();
-        return new ScanRange(from, to, range.maxKeys(), range.values(), List.of(), range.descending(), range.count());
+        return new ScanRange(
+                from, to, range.maxKeys(), range.values(), List.of(), range.descending(), range.count(), 0);
     }
 
     private static boolean isBeyondPage(byte[] key, ScanRange range, ScanResult scan) {
