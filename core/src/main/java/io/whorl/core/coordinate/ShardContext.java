@@ -108,7 +108,6 @@ public final class ShardContext implements ReplicaContext {
         return requests;
     }
 
-
     /** Returns the connections to the other nodes, and their health. */
     public PeerNetwork peers() {
         return node.network;

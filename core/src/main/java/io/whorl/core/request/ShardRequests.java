@@ -30,7 +30,8 @@ public final class ShardRequests {
     public ShardRequests(
             UpdateOrder order,
             SubtotalClaims claims,
-            RegisterHost registers, QueryQueue queries,
+            RegisterHost registers,
+            QueryQueue queries,
             DeadlineWatcher deadlines,
             Runnable onQuarantine) {
         this.shard = order.shard();

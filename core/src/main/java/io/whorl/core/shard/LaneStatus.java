@@ -1,6 +1,6 @@
 package io.whorl.core.shard;
 
-import io.whorl.core.feature.register.RegisterHealth;
+import io.whorl.core.feature.register.replica.RegisterHealth;
 import io.whorl.core.repair.RepairStatus;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;

@@ -234,7 +234,15 @@ public final class Shard {
                 new HintService(context, hints, options.get(NodeOptions.HINTS).batchBytes(), requests::load);
         QueryQueue queries = new QueryQueue(context);
         service = new ReplicaService(
-                order, subtotals, replicas, antiEntropy, hintService, queries, epochExchange, cluster, this::onQuarantine);
+                order,
+                subtotals,
+                replicas,
+                antiEntropy,
+                hintService,
+                queries,
+                epochExchange,
+                cluster,
+                this::onQuarantine);
         followers = new FollowRouter(
                 context,
                 replicas,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
-import io.whorl.core.feature.register.RegisterHealth;
+import io.whorl.core.feature.register.replica.RegisterHealth;
 import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;

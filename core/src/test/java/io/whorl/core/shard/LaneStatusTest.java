@@ -2,7 +2,7 @@ package io.whorl.core.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.core.feature.register.RegisterHealth;
+import io.whorl.core.feature.register.replica.RegisterHealth;
 import io.whorl.core.repair.RepairStatus;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;

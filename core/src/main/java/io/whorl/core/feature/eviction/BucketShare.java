@@ -1,7 +1,6 @@
 package io.whorl.core.feature.eviction;
 
 import io.whorl.core.coordinate.ShardContext;
-import io.whorl.core.coordinate.write.Eviction;
 import io.whorl.core.feature.eviction.EvictionRound.OldestKeys;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.NodeId;

@@ -51,7 +51,7 @@ public enum GetPurpose {
     }
 
     /** Returns the purpose of an operation, which is {@link #PLAIN} for a change and for an unknown code. */
-    static GetPurpose of(RegisterOperationType type, long expected) {
+    public static GetPurpose of(RegisterOperationType type, long expected) {
         if (type == RegisterOperationType.GET) {
             for (GetPurpose purpose : ALL) {
                 if (purpose == RESERVE_TO_CHANGE ? expected > purpose.code : expected == purpose.code) {

@@ -6,14 +6,14 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * The digest of a record is the same record with a hash in place of its value. A {@link RegisterRepair} exchanges digests, so
+ * The digest of a record is the same record with a hash in place of its value. A {@code RegisterRepair} exchanges digests, so
  * that a value is sent only to a node that lacks it. A digest is never stored.
  */
-final class RecordDigests {
+public final class RecordDigests {
     private RecordDigests() {}
 
     /** @param record must have a value */
-    static RegisterRecord of(RegisterRecord record) {
+    public static RegisterRecord of(RegisterRecord record) {
         byte[] hash = ByteBuffer.allocate(Long.BYTES)
                 .putLong(KeyHash.of(record.value()))
                 .array();
@@ -21,7 +21,7 @@ final class RecordDigests {
     }
 
     /** Returns true if the record, which may be null, differs from the digest's original in its term at most. */
-    static boolean matches(RegisterRecord digest, RegisterRecord record) {
+    public static boolean matches(RegisterRecord digest, RegisterRecord record) {
         return digest.isSameChange(record)
                 && !record.isRemoved()
                 && digest.attributes().equals(record.attributes())
@@ -29,7 +29,7 @@ final class RecordDigests {
     }
 
     /** Returns true if a node that has the digest's original has no use for the value of the record. */
-    static boolean covers(RegisterRecord digest, RegisterRecord record) {
+    public static boolean covers(RegisterRecord digest, RegisterRecord record) {
         return record != null && !record.isRemoved() && (digest.isNewerThan(record) || matches(digest, record));
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
 /** A map of one partition, from which the lane's {@link RegisterCaches} evicts the entries that were put longest ago. */
-final class RegisterCache<K, V> {
+public final class RegisterCache<K, V> {
     /** The estimated heap of an entry, without the bytes of a register's key. */
     private static final int ENTRY_BYTES = 160;
 
@@ -26,12 +26,12 @@ final class RegisterCache<K, V> {
         this.onEvicted = onEvicted;
     }
 
-    V get(K key) {
+    public V get(K key) {
         return entries.get(key);
     }
 
     /** Returns the values, oldest first. */
-    Collection<V> values() {
+    public Collection<V> values() {
         return entries.values();
     }
 
@@ -40,7 +40,7 @@ final class RegisterCache<K, V> {
     }
 
     /** Makes this the newest entry. Any entry may be evicted meanwhile, including this one. */
-    void put(K key, V value) {
+    public void put(K key, V value) {
         if (closed) {
             onEvicted.accept(value);
             return;
@@ -52,13 +52,13 @@ final class RegisterCache<K, V> {
         owner.evictOverflow();
     }
 
-    void remove(K key) {
+    public void remove(K key) {
         if (entries.remove(key) != null) {
             count(-weight(key));
         }
     }
 
-    void evictOldest() {
+    public void evictOldest() {
         Iterator<Map.Entry<K, V>> oldestFirst = entries.entrySet().iterator();
         Map.Entry<K, V> oldest = oldestFirst.next();
         count(-weight(oldest.getKey()));
@@ -77,7 +77,7 @@ final class RegisterCache<K, V> {
     }
 
     /** Evicts all current and future entries. */
-    void close() {
+    public void close() {
         closed = true;
         shrinkTo(0);
     }

@@ -15,7 +15,7 @@ public final class RegisterCaches {
     private static final int EVICTION_DIVISOR = 16;
 
     /** What a cache holds. */
-    enum CacheContent {
+    public enum CacheContent {
         VERSIONS,
         CHANGES,
         AGES
@@ -32,7 +32,7 @@ public final class RegisterCaches {
     }
 
     /** Returns an empty cache, and closes the partition's previous one with this content. */
-    <K, V> RegisterCache<K, V> open(
+    public <K, V> RegisterCache<K, V> open(
             ReplicaId replica, CacheContent content, ToIntFunction<K> keyBytes, Consumer<V> onEvicted) {
         close(replica, content);
         RegisterCache<K, V> cache = new RegisterCache<>(this, keyBytes, onEvicted);

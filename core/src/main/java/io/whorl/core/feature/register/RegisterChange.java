@@ -27,9 +27,9 @@ import java.util.function.Predicate;
  * <p>However many attempts are in flight, the operation's condition holds at most once. But one attempt can get the
  * response that the register has changed when it was another attempt of the same operation that changed it. Such a
  * response therefore proves that the operation was not applied only if there was no other attempt, or if the writer knows
- * every change that another attempt could have made; see {@link RecentChanges}.
+ * every change that another attempt could have made; see {@code RecentChanges}.
  */
-final class RegisterChange implements RegisterRequestTable.ResponseListener {
+public final class RegisterChange implements RegisterRequestTable.ResponseListener {
     /**
      * How long the writer may take before the operation is retried. After a retry, the outcome of the first attempt may
      * never be known.
@@ -69,7 +69,7 @@ final class RegisterChange implements RegisterRequestTable.ResponseListener {
     }
 
     /** Starts an operation. The callback is notified of the outcome by the deadline. */
-    static void begin(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
+    public static void begin(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
         Optional<RegisterSlots> slots = context.slots(command.replicaId());
         boolean majorityLost = slots.isPresent() && !slots.get().isMajority(replicaNode -> true);
         if (majorityLost && command.type() == RegisterOperationType.SETTLE) {

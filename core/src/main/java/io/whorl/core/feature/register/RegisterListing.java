@@ -15,13 +15,13 @@ import java.util.TreeMap;
  * @param rows the copies by key, up to the last key that the pages of all replicas cover
  * @param end that last key, after which the next pages start; null if there are no further pages
  */
-record RegisterListing(SortedMap<ByteKey, RegisterCopies> rows, ByteKey end) {
+public record RegisterListing(SortedMap<ByteKey, RegisterCopies> rows, ByteKey end) {
 
     /** The copies of one register, by replica node. */
-    static final class RegisterCopies {
-        final Map<NodeId, ListedRegister> byNode = new LinkedHashMap<>();
+    public static final class RegisterCopies {
+        public final Map<NodeId, ListedRegister> byNode = new LinkedHashMap<>();
 
-        ListedRegister newest() {
+        public ListedRegister newest() {
             ListedRegister newest = null;
             for (ListedRegister copy : byNode.values()) {
                 int byTerm = newest == null ? 1 : copy.term().compareTo(newest.term());
@@ -31,7 +31,7 @@ record RegisterListing(SortedMap<ByteKey, RegisterCopies> rows, ByteKey end) {
         }
     }
 
-    static RegisterListing of(Map<NodeId, RegisterReplicaResponse> responses) {
+    public static RegisterListing of(Map<NodeId, RegisterReplicaResponse> responses) {
         ByteKey end = null;
         for (RegisterReplicaResponse response : responses.values()) {
             if (response.more()) {

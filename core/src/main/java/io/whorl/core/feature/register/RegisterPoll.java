@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  * Sends one request to all replicas of a partition's registers, and collects the responses. The request is resent to
  * the replicas that have not responded, until the responses satisfy a condition.
  */
-final class RegisterPoll implements RegisterRequestTable.ResponseListener {
+public final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     /**
      * The measured round trip is added, because the callers take a retry to mean that a replica is late, and because retries
      * would add to an overload that makes all replicas slow.
@@ -71,7 +71,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
      *     itself
      * @param onRejection called for each replica that knows newer slots, or has promised a higher term
      */
-    RegisterPoll(
+    public RegisterPoll(
             RegisterContext context,
             RegisterSlots slots,
             Predicate<RegisterPoll> isEnough,
@@ -88,7 +88,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
      * Sends the request to all replicas. See {@link RegisterReplicaRequest} for the parameters. For {@code STORE_DIGEST}, pass
      * the whole record, which is sent to each replica that asks for it.
      */
-    void begin(
+    public void begin(
             ReplicaId id,
             Term term,
             long purgedVersion,
@@ -118,12 +118,12 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     }
 
     /** Lets these replicas wait for a later sync, unless the request has to be repeated. Call before {@link #begin}. */
-    void allowToDefer(Set<NodeId> nodes) {
+    public void allowToDefer(Set<NodeId> nodes) {
         deferring = nodes;
     }
 
     /** Marks the record as one that the writer has just made. Call before {@link #begin}. */
-    void markAsNewChange() {
+    public void markAsNewChange() {
         isNewChange = true;
     }
 
@@ -134,7 +134,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     }
 
     /** Ends the poll. Further responses are ignored. */
-    void end() {
+    public void end() {
         if (!ended) {
             ended = true;
             context.requests().remove(request.request());
@@ -223,48 +223,48 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         }
     }
 
-    Map<NodeId, RegisterReplicaResponse> responses() {
+    public Map<NodeId, RegisterReplicaResponse> responses() {
         return responses;
     }
 
     /** Returns the responses together with those of incomplete replicas, which must not count toward a majority. */
-    Map<NodeId, RegisterReplicaResponse> responsesWithLacking() {
+    public Map<NodeId, RegisterReplicaResponse> responsesWithLacking() {
         Map<NodeId, RegisterReplicaResponse> all = new LinkedHashMap<>(lacking);
         all.putAll(responses);
         return all;
     }
 
     /** Returns false if a digest has been enough for every replica so far. */
-    boolean hasSentValue() {
+    public boolean hasSentValue() {
         return digestRequest == null || !needingValue.isEmpty();
     }
 
     /** Returns how many retry intervals have passed. */
-    int retries() {
+    public int retries() {
         return retries;
     }
 
-    long startedAt() {
+    public long startedAt() {
         return startedAt;
     }
 
     /** Returns true if a majority is impossible, because too many replicas lack data that no node can provide. */
-    boolean isMajorityLost() {
+    public boolean isMajorityLost() {
         return !lacking.isEmpty() && !slots.isMajority(replicaNode -> !lacking.containsKey(replicaNode));
     }
 
     /** Returns true if a majority needs a replica that has reported full storage or unreadable data. */
-    boolean isBlockedByStorage() {
+    public boolean isBlockedByStorage() {
         return !unable.isEmpty()
                 && !canReachMajority(replicaNode -> !unable.contains(replicaNode) && context.isReachable(replicaNode));
     }
 
-    boolean isMajority() {
+    public boolean isMajority() {
         return isMajorityOf(responses::containsKey);
     }
 
     /** Returns true if a majority has the given record. For null, returns true if a majority has no record. */
-    boolean isMajority(RegisterRecord record) {
+    public boolean isMajority(RegisterRecord record) {
         return isMajorityOf(replicaNode -> {
             RegisterReplicaResponse response = responses.get(replicaNode);
             return response != null && RegisterRecord.same(response.record(), record);
@@ -280,7 +280,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     }
 
     /** Returns the replicas that have neither responded nor reported that they lack data. */
-    Set<NodeId> outstanding() {
+    public Set<NodeId> outstanding() {
         Set<NodeId> nodes = new LinkedHashSet<>(replicaNodes);
         nodes.removeAll(responses.keySet());
         nodes.removeAll(lacking.keySet());
@@ -299,21 +299,21 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         return false;
     }
 
-    boolean allResponded() {
+    public boolean allResponded() {
         return responses.size() == replicaNodes.size();
     }
 
     /** Returns true if all incoming replicas, which have to receive every register, have responded. */
-    boolean incomingResponded() {
+    public boolean incomingResponded() {
         return responses.keySet().containsAll(slots.incomingNodes());
     }
 
     /** Returns the newest record in any response, or null if there is none. */
-    RegisterRecord newest() {
+    public RegisterRecord newest() {
         return newestOf(responses);
     }
 
-    static RegisterRecord newestOf(Map<NodeId, RegisterReplicaResponse> responses) {
+    public static RegisterRecord newestOf(Map<NodeId, RegisterReplicaResponse> responses) {
         RegisterRecord newest = null;
         for (RegisterReplicaResponse response : responses.values()) {
             if (response.record() != null && response.record().isNewerThan(newest)) {
@@ -324,7 +324,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     }
 
     /** Returns the age of a record that was read, as far as the responses show it. The record may be null. */
-    RegisterAge age(RegisterRecord record) {
+    public RegisterAge age(RegisterRecord record) {
         if (record == null) {
             return RegisterAge.UNKNOWN;
         }
@@ -349,7 +349,7 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
     }
 
     /** Returns true if the replicas that have responded and those that may still respond form a majority. */
-    boolean canReachMajority(Predicate<NodeId> mayRespond) {
+    public boolean canReachMajority(Predicate<NodeId> mayRespond) {
         return slots.isMajority(replica -> responses.containsKey(replica) || mayRespond.test(replica));
     }
 
@@ -375,14 +375,14 @@ final class RegisterPoll implements RegisterRequestTable.ResponseListener {
         return purgedVersionOf(responses);
     }
 
-    static long purgedVersionOf(Map<NodeId, RegisterReplicaResponse> responses) {
+    public static long purgedVersionOf(Map<NodeId, RegisterReplicaResponse> responses) {
         return responses.values().stream()
                 .mapToLong(RegisterReplicaResponse::swept)
                 .max()
                 .orElse(0);
     }
 
-    static String majorityLostMessage(ReplicaId id) {
+    public static String majorityLostMessage(ReplicaId id) {
         return "a majority of the replicas of the registers of partition " + id.partition()
                 + " was lost, so their values are unknown; accept the loss on each node whose status reports it";
     }

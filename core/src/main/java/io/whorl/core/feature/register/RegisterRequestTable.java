@@ -62,7 +62,7 @@ public final class RegisterRequestTable {
         listeners.remove(number);
     }
 
-    void onResponse(NodeId from, RegisterMessage response) {
+    public void onResponse(NodeId from, RegisterMessage response) {
         ResponseListener listener = listeners.get(response.request());
         if (listener != null) {
             listener.onResponse(from, response);

@@ -76,12 +76,12 @@ public final class RegisterReservations {
     /** The registers that readers cannot reserve for one lease, so that a series of readers leaves the writers time. */
     private final Set<ByteKey> closedToReaders = new TreeSet<>();
 
-    RegisterReservations(RegisterContext context) {
+    public RegisterReservations(RegisterContext context) {
         this.context = context;
     }
 
     /** Either executes a request, now or after a wait, or responds to it. */
-    void admit(RegisterWriterRequest request, Runnable execute, Consumer<RegisterWriterResponse> respond) {
+    public void admit(RegisterWriterRequest request, Runnable execute, Consumer<RegisterWriterResponse> respond) {
         GetPurpose purpose = GetPurpose.of(request.type(), request.expected());
         boolean hasPriority = request.priority() != NO_PRIORITY;
         if (purpose == GetPurpose.RESERVE_TO_CHANGE || hasPriority && purpose == GetPurpose.RESERVE_TO_READ) {

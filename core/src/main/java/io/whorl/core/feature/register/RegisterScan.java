@@ -34,7 +34,7 @@ import java.util.Optional;
  * RegisterGet}, and likewise every register whose value the caller wants. Each register is thus returned as it was at
  * some instant of the scan, but two registers may be from different instants.
  */
-final class RegisterScan implements RegisterRequestTable.ResponseListener {
+public final class RegisterScan implements RegisterRequestTable.ResponseListener {
     /** A page is full at this many bytes of values. */
     private static final long MAX_PAGE_BYTES = 1 << 20;
 
@@ -102,7 +102,7 @@ final class RegisterScan implements RegisterRequestTable.ResponseListener {
     }
 
     /** Starts a scan. The callback is notified of the outcome by the deadline. */
-    static void begin(
+    public static void begin(
             RegisterContext context,
             ReplicaId id,
             RegisterRange range,

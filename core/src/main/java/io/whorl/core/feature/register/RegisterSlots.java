@@ -134,12 +134,12 @@ public final class RegisterSlots {
     }
 
     /** Returns true if a member is giving up its slot without a successor, because it leaves or N is being lowered. */
-    boolean isShrinking() {
+    public boolean isShrinking() {
         return shrinking;
     }
 
     /** Returns true if the slot of a lost member is being removed. */
-    boolean abandonsSlot() {
+    public boolean abandonsSlot() {
         return slots.stream().anyMatch(slot -> slot.status == SlotStatus.ABANDONED);
     }
 
@@ -147,7 +147,7 @@ public final class RegisterSlots {
      * Returns true if a slot is being removed while more than half of the slots are lost. The lost slots may have
      * acknowledged changes on their own, and the remaining ones are about to become a majority without those changes.
      */
-    boolean abandonsMajority() {
+    public boolean abandonsMajority() {
         return abandonsSlot() && 2 * completeNodes.size() < slots.size();
     }
 

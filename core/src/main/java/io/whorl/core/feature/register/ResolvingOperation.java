@@ -8,7 +8,7 @@ import io.whorl.core.message.RegisterMessage.RegisterOperationType;
  * An operation on a register whose caller must never see an intent. If the operation finds one, it has the intent
  * resolved and continues.
  */
-final class ResolvingOperation implements Callback<RegisterResult> {
+public final class ResolvingOperation implements Callback<RegisterResult> {
     private final RegisterContext context;
     private final RegisterCommand command;
     private final Callback<RegisterResult> callback;
@@ -20,12 +20,13 @@ final class ResolvingOperation implements Callback<RegisterResult> {
     }
 
     /** Starts an operation. The callback is notified of the outcome by the deadline. */
-    static void begin(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
+    public static void begin(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
         beginUnresolved(context, command, new ResolvingOperation(context, command, callback));
     }
 
     /** Starts an operation whose result may be an intent. */
-    static void beginUnresolved(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
+    public static void beginUnresolved(
+            RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
         if (command.type() == RegisterOperationType.GET) {
             RegisterGet.begin(context, command, callback);
         } else {

@@ -1,14 +1,14 @@
 /**
- * Linearizable registers. The entry class is {@link io.whorl.core.feature.register.RegisterService}.
+ * Linearizable registers. The entry class is {@link io.whorl.core.feature.register.replica.RegisterService}.
  *
  * <p>The protocol is CASPaxos (Rystsov, CASPaxos: Replicated State Machines without logs, 2018), with one promise for a
  * whole partition instead of one for each key. A node with a complete replica that receives an operation begins a
  * {@linkplain io.whorl.core.message.consensus.Term term}, which is the ballot of Paxos. It acts as the partition's
- * {@link io.whorl.core.feature.register.TermWriter} until another node begins a higher term. Concurrent writers are safe, but
+ * {@link io.whorl.core.feature.register.replica.TermWriter} until another node begins a higher term. Concurrent writers are safe, but
  * slow each other down. There is no log, no election and no leader lease.
  *
  * <p>A removed register leaves a record without a value, a tombstone, which the writer purges in a later term
- * ({@link io.whorl.core.feature.register.WriterBacklog}).
+ * ({@link io.whorl.core.feature.register.replica.WriterBacklog}).
  *
  * <p>Imports {@code coordinate} and what that imports.
  *

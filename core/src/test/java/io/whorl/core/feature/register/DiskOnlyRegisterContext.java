@@ -12,10 +12,10 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 
-/** The surroundings of a single {@link RegisterReplica}: a disk whose syncs the test ends, and no other node. */
-final class DiskOnlyRegisterContext implements RegisterContext {
+/** The surroundings of a single {@code RegisterReplica}: a disk whose syncs the test ends, and no other node. */
+public final class DiskOnlyRegisterContext implements RegisterContext {
     /** The tasks that wait for a sync, oldest first. */
-    final Queue<Runnable> syncs = new ArrayDeque<>();
+    public final Queue<Runnable> syncs = new ArrayDeque<>();
 
     private final TestStorage storage = new TestStorage();
     private final RegisterCaches caches = new RegisterCaches(1 << 20);

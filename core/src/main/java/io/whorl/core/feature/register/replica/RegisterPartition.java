@@ -1,7 +1,9 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.feature.register.RegisterContext;
+import io.whorl.core.feature.register.RegisterSlots;
 import io.whorl.core.feature.register.RegisterSlots.RegisterSlot;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;

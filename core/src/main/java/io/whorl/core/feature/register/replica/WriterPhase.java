@@ -1,4 +1,4 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 /**
  * How far a replica node is the writer of a partition's registers.

@@ -1,6 +1,7 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import io.whorl.core.congestion.TransferWindow;
+import io.whorl.core.feature.register.RegisterContext;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.version.ByteKey;

@@ -1,8 +1,13 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.feature.register.LockMarker;
+import io.whorl.core.feature.register.RegisterCache;
 import io.whorl.core.feature.register.RegisterCaches.CacheContent;
+import io.whorl.core.feature.register.RegisterContext;
+import io.whorl.core.feature.register.RegisterPoll;
+import io.whorl.core.feature.register.RegisterSlots;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;
 import io.whorl.core.message.consensus.RegisterAttributes;

@@ -1,5 +1,7 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
+import io.whorl.core.feature.register.RecordDigests;
+import io.whorl.core.feature.register.RegisterContext;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.spi.StorageFailure;

@@ -1,8 +1,10 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.core.feature.register.DiskOnlyRegisterContext;
+import io.whorl.core.feature.register.RecordDigests;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;

@@ -1,7 +1,9 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.feature.register.RecordDigests;
+import io.whorl.core.feature.register.RegisterContext;
 import io.whorl.core.message.RegisterMessage.ListedRegister;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;

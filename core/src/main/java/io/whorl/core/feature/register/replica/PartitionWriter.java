@@ -1,7 +1,10 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.feature.register.RegisterContext;
+import io.whorl.core.feature.register.RegisterPoll;
+import io.whorl.core.feature.register.RegisterReservations;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;

@@ -1,10 +1,19 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ForwardWindow;
 import io.whorl.core.coordinate.ForwardWindow.ForwardStatus;
+import io.whorl.core.feature.register.RegisterChange;
+import io.whorl.core.feature.register.RegisterCommand;
+import io.whorl.core.feature.register.RegisterContext;
+import io.whorl.core.feature.register.RegisterPage;
+import io.whorl.core.feature.register.RegisterRange;
+import io.whorl.core.feature.register.RegisterResult;
+import io.whorl.core.feature.register.RegisterScan;
+import io.whorl.core.feature.register.RegisterSlots;
+import io.whorl.core.feature.register.ResolvingOperation;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.Failure.FailureType;

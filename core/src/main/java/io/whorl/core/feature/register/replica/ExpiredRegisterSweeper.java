@@ -1,5 +1,10 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
+import io.whorl.core.feature.register.LocalRegisterScan;
+import io.whorl.core.feature.register.RegisterChange;
+import io.whorl.core.feature.register.RegisterCommand;
+import io.whorl.core.feature.register.RegisterContext;
+import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;

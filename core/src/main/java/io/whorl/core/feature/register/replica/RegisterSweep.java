@@ -1,8 +1,11 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.feature.register.RegisterContext;
+import io.whorl.core.feature.register.RegisterListing;
 import io.whorl.core.feature.register.RegisterListing.RegisterCopies;
+import io.whorl.core.feature.register.RegisterPoll;
 import io.whorl.core.message.RegisterMessage.ListedRegister;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;

@@ -1,4 +1,4 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import static io.whorl.core.message.RegisterMessage.RegisterOperationType.GET;
 import static io.whorl.core.message.RegisterMessage.RegisterOperationType.PUT_IF_ABSENT;
@@ -9,6 +9,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.feature.register.GetPurpose;
+import io.whorl.core.feature.register.RegisterOperation;
+import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;

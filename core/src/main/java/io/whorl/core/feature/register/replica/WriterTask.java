@@ -1,4 +1,4 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import io.whorl.core.version.ByteKey;
 

@@ -1,5 +1,7 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
+import io.whorl.core.feature.register.RegisterCache;
+import io.whorl.core.feature.register.RegisterCaches;
 import io.whorl.core.feature.register.RegisterCaches.CacheContent;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.ring.ReplicaId;

@@ -1,8 +1,12 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.feature.register.RecentChanges.CommittedChange;
+import io.whorl.core.feature.register.GetPurpose;
+import io.whorl.core.feature.register.LockMarker;
+import io.whorl.core.feature.register.RegisterContext;
+import io.whorl.core.feature.register.RegisterPoll;
+import io.whorl.core.feature.register.replica.RecentChanges.CommittedChange;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;

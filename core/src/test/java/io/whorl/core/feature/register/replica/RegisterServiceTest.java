@@ -1,9 +1,11 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.feature.register.RegisterOperation;
+import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.feature.transaction.StepReply;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;

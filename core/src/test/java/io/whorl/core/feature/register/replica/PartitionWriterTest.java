@@ -1,4 +1,4 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,8 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.TestPreferenceList;
+import io.whorl.core.feature.register.RegisterOperation;
+import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
 import io.whorl.core.message.consensus.Term;

@@ -1,7 +1,8 @@
-package io.whorl.core.feature.register;
+package io.whorl.core.feature.register.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.feature.register.RegisterCaches;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.ReplicaId;
