@@ -69,4 +69,14 @@ final class OperatingExamples {
         Console console = Console.start(node, "127.0.0.1", 0);
         System.out.println(console.uri());
     }
+
+    static void startEphemeral(String ownAddress) {
+        Whorl node = Whorl.builder()
+                .listen(ownAddress, 7701)
+                .contactPoints("shop-nodes:7701")
+                .foundingNodes(3)
+                .ephemeral(true)
+                .start();
+        Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+    }
 }

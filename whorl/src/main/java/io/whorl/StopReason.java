@@ -23,9 +23,9 @@ public record StopReason(Kind kind, String message, Optional<Throwable> cause) {
     public enum Kind {
         /** The application closed the node. */
         CLOSED,
-        /** The node transferred all of its data and left the cluster. Its data directory cannot be used again. */
+        /** The node transferred all of its data and left the cluster. Only an ephemeral node can use its directory again. */
         LEFT,
-        /** The node was removed from the cluster as permanently lost. Its data directory cannot be used again. */
+        /** The node was removed from the cluster as permanently lost. Only an ephemeral node can use its directory again. */
         REMOVED,
         /** The node could not join or bootstrap a cluster. */
         START_FAILED,

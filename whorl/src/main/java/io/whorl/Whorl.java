@@ -81,6 +81,8 @@ public interface Whorl extends BucketOperations, NodeOperations, AutoCloseable {
      * self in the cluster. It serves requests immediately, but becomes ready only when it has rebuilt its replicas from
      * the other members. It stops waiting for that when {@link WhorlBuilder#startTimeout} expires, or when a member
      * that the rebuild needs is down.
+     *
+     * <p>An {@linkplain WhorlBuilder#ephemeral ephemeral} node becomes ready when {@linkplain #nextMayStop another node may stop}.
      */
     CompletionStage<Whorl> ready();
 
@@ -129,13 +131,18 @@ public interface Whorl extends BucketOperations, NodeOperations, AutoCloseable {
      * return. A node without a data directory cannot return, so it hands over its vote, and the next node that joins takes
      * its place. Repeated calls wait for the first call to finish, and have no other effect.
      *
+     * <p>An {@linkplain WhorlBuilder#ephemeral ephemeral} node first hands over its vote and its data, and leaves the cluster.
+     * It serves requests meanwhile. It gives up after {@link WhorlBuilder#leaveTimeout}, or as soon as no member stays. Whether
+     * or not it has left, {@link #stopped} reports {@code CLOSED}.
+     *
      * @throws IllegalStateException if called on one of the node's internal threads
      */
     @Override
     void close();
 
     /**
-     * Like {@link #close()}, with a different time limit for requests in flight.
+     * Like {@link #close()}, with a different time limit for requests in flight. An ephemeral node also uses it in place of
+     * {@link WhorlBuilder#leaveTimeout}.
      *
      * @param drain how long requests in flight may take. If it is zero, they fail immediately with an unknown outcome
      * @throws IllegalArgumentException if {@code drain} is negative

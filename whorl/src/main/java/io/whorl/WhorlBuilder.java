@@ -322,16 +322,53 @@ public final class WhorlBuilder {
     }
 
     /**
+     * Declares that this instance will not come back once it has stopped, as when deployments start new instances and
+     * discard the old ones. It works with and without a data directory. Default false.
+     *
+     * <ul>
+     *   <li>{@link #start} returns when the node has its share of the data, and another instance may stop. It fails if the
+     *       cluster makes no progress toward that for the {@linkplain #startTimeout start timeout}.
+     *   <li>{@link Whorl#close()} hands over the node's vote and data, and leaves the cluster.
+     *   <li>If the node crashes, the other members remove it after about a minute, or sooner if a new node joins. The
+     *       safeguards of {@link #removeAfter} apply. A removed node that still runs stops itself.
+     *   <li>A start with the directory of a node that has left or was removed joins the same cluster as a new node.
+     * </ul>
+     *
+     * <p>When all instances and their disks are gone, so is the data.
+     */
+    public WhorlBuilder ephemeral(boolean ephemeral) {
+        return set(NodeOptions.EPHEMERAL, ephemeral);
+    }
+
+    /**
+     * Sets how long {@link Whorl#close()} of an {@linkplain #ephemeral ephemeral} node hands over data. After that, the node
+     * closes, and the other members rebuild the rest. Allow ten seconds more before the process is killed. At most a day;
+     * default 20 s.
+     */
+    public WhorlBuilder leaveTimeout(Duration timeout) {
+        return set(HostOptions.LEAVE_TIMEOUT, timeout);
+    }
+
+    /**
      * Starts the node, and blocks until it belongs to its cluster and serves requests. The call then waits up to a
      * second for connections to the other members, some of which may be down. While handshakes are still in
-     * progress, it waits up to ten seconds if the node uses TLS or has not reached a majority of the members.
+     * progress, it waits up to ten seconds if the node uses TLS or has not reached a majority of the members. An
+     * {@linkplain #ephemeral ephemeral} node also waits until another node may stop.
      *
      * @throws StartFailedException if the node cannot start, or is not ready within the start timeout. The message
      *     gives the reason and what to do. No resources are left open
      * @throws IllegalArgumentException if options contradict each other
      */
     public Whorl start() {
-        return open().awaitReady();
+        EmbeddedNode node = open();
+        try {
+            return node.awaitReady();
+        } catch (StartFailedException e) {
+            if (!node.canJoinAfresh()) {
+                throw e;
+            }
+            return open().awaitReady();
+        }
     }
 
     /**

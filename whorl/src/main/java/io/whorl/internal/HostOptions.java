@@ -55,6 +55,10 @@ public final class HostOptions {
     public static final ConfigOption<Duration> START_TIMEOUT =
             timeout("startTimeout", Duration.ofMinutes(2), Duration.ofDays(1));
 
+    /** How long an ephemeral node hands over its data when it is closed. */
+    public static final ConfigOption<Duration> LEAVE_TIMEOUT =
+            timeout("leaveTimeout", Duration.ofSeconds(20), Duration.ofDays(1));
+
     /** The size of the largest value that callers may write, in bytes. */
     public static final ConfigOption<Integer> MAX_VALUE_SIZE = of("maxValueSize", 1 << 20)
             .require(bytes -> bytes >= 1 && bytes <= VALUE_SIZE_LIMIT, "1 to " + VALUE_SIZE_LIMIT + " bytes");

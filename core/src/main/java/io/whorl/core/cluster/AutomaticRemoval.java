@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,48 +67,70 @@ final class AutomaticRemoval {
     }
 
     private void check() {
+        forgetReturned();
         context.state().ifPresent(this::removeFirstOverdue);
         start();
     }
 
     private void removeFirstOverdue(ClusterState state) {
         List<NodeId> overdue = downtimes.findOverdue(lane.nanoTime(), state, liveness.all(), context.id());
-        kept.retainAll(overdue);
-        for (NodeId member : overdue) {
-            Optional<LastCopyCheck.Objection> objection =
-                    LastCopyCheck.objectionToRemoval(state, member, membershipHost.isPersistent(), membershipHost);
-            if (objection.isEmpty()) {
-                remove(member);
-                return;
-            }
-            if (kept.add(member)) {
-                LOG.warn(
-                        "Node {}: member {} has been dead for longer than removeAfter, but is not removed, because it"
-                                + " {}. Start it; if its data is permanently lost, remove or replace it",
-                        context.describe(context.id()),
-                        context.describe(member),
-                        objection.get().reason());
-            }
-        }
+        overdue.stream()
+                .filter(member -> mayRemove(state, member, "has been dead for longer than removeAfter"))
+                .findFirst()
+                .ifPresent(member -> {
+                    LOG.warn(
+                            "Node {}: member {} has been dead for {} s, the limit set by removeAfter."
+                                    + " Removing it permanently; its slots will be rebuilt on other members",
+                            context.describe(context.id()),
+                            context.describe(member),
+                            maxDowntimeNanos / SECOND);
+                    remove(
+                            member,
+                            failure -> failure.ifPresent(cause -> LOG.warn(
+                                    "Node {}: member {} could not be removed: {}",
+                                    context.id(),
+                                    member,
+                                    cause.detail())));
+                });
     }
 
-    private void remove(NodeId member) {
-        LOG.warn(
-                "Node {}: member {} has been dead for {} s, the limit set by removeAfter."
-                        + " Removing it permanently; its slots will be rebuilt on other members",
-                context.describe(context.id()),
-                context.describe(member),
-                maxDowntimeNanos / SECOND);
+    /**
+     * Returns true if an overdue member passes the {@link LastCopyCheck}, and otherwise warns once in each downtime.
+     *
+     * @param cause why the member is overdue, as a phrase that follows its name
+     */
+    boolean mayRemove(ClusterState state, NodeId member, String cause) {
+        Optional<LastCopyCheck.Objection> objection =
+                LastCopyCheck.objectionToRemoval(state, member, membershipHost.isPersistent(), membershipHost);
+        if (objection.isPresent() && kept.add(member)) {
+            LOG.warn(
+                    "Node {}: member {} {}, but is not removed, because it {}. Start it; if its data is permanently lost, remove or replace it",
+                    context.describe(context.id()),
+                    context.describe(member),
+                    cause,
+                    objection.get().reason());
+        }
+        return objection.isEmpty();
+    }
+
+    /** Forgets the warnings about members that have returned or are gone. */
+    void forgetReturned() {
+        kept.removeIf(member -> !liveness.isSuspect(member));
+    }
+
+    /** @param done receives the failure, if the proposal has failed */
+    void remove(NodeId member, Consumer<Optional<Failure>> done) {
         losses.warnBeforeChange(new ClusterChange.Remove(member));
         membershipHost.change(new ClusterChange.Remove(member), TIMEOUT_NANOS, new Callback<>() {
             @Override
             public void onSuccess(ClusterState newState) {
                 LOG.debug("Node {}: member {} was removed", context.id(), member);
+                done.accept(Optional.empty());
             }
 
             @Override
             public void onFailure(Failure failure) {
-                LOG.warn("Node {}: member {} could not be removed: {}", context.id(), member, failure.detail());
+                done.accept(Optional.of(failure));
             }
         });
     }

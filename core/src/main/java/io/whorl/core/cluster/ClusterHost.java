@@ -37,6 +37,7 @@ public final class ClusterHost implements ClusterLink {
     private final MoveProposer moves;
     private final FormerPeers formerPeers;
     private final MembershipProblems problems;
+    private final EphemeralLeave ephemeralLeave;
 
     /** Needs the node's identity, and is therefore null until {@link #open}. */
     private MembershipHost membership;
@@ -63,6 +64,7 @@ public final class ClusterHost implements ClusterLink {
                 context, this, hintBudget, new GuardedLane(context.ports().cluster(), context::runGuarded));
         this.formerPeers = new FormerPeers(context, connections, this::forget);
         this.problems = new MembershipProblems(context, connections);
+        this.ephemeralLeave = new EphemeralLeave(context, connections, this);
         context.lifecycle().register(this::stop);
     }
 
@@ -83,6 +85,13 @@ public final class ClusterHost implements ClusterLink {
         context.ports().cluster().execute(() -> context.runGuarded(membership::start));
     }
 
+    /** See {@link EphemeralLeave#start}. Called on the cluster lane. */
+    public void handOver(long timeoutNanos, Runnable done) {
+        if (!context.runGuarded(() -> ephemeralLeave.start(timeoutNanos, done))) {
+            done.run();
+        }
+    }
+
     /** Drains the node, and then hands over its vote if it cannot return. Called on the cluster lane. */
     public void drain(Runnable done) {
         drainProtocol.start(() -> {
@@ -98,6 +107,7 @@ public final class ClusterHost implements ClusterLink {
             if (membership != null) {
                 membership.stop(kind, detail);
             }
+            ephemeralLeave.end();
             stopped.run();
         });
     }
@@ -139,11 +149,21 @@ public final class ClusterHost implements ClusterLink {
 
     /** Handles the end of this node's membership. The host closes a node that has left; a removed one stops at once. */
     void leftCluster(String reason) {
-        if (moves.isLeaving()) {
+        // The other members remove an ephemeral node that falls silent while it is leaving.
+        if (membership.isEphemeral() ? moves.hasHandedOver() : moves.isLeaving()) {
             context.listener().onLeftCluster(reason);
+            ephemeralLeave.end();
         } else {
             context.lifecycle().onRemoved(reason);
         }
+    }
+
+    EphemeralLeave ephemeralLeave() {
+        return ephemeralLeave;
+    }
+
+    boolean isProposingMoves() {
+        return moves.isProposing();
     }
 
     ConnectionTable connections() {

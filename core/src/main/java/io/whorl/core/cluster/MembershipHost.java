@@ -50,9 +50,12 @@ public final class MembershipHost implements MembershipContext {
     private final Membership membership;
     private final FailureDetectorHost failureDetector;
     private final AutomaticRemoval removal;
+    private final EphemeralRemoval ephemeralRemoval;
     private final RetirementHost retirement;
     private final IdentityGuard identityGuard;
     private final RollbackGuard rollbackGuard;
+
+    private boolean hasRestarted;
 
     MembershipHost(
             NodeContext context,
@@ -88,11 +91,13 @@ public final class MembershipHost implements MembershipContext {
                         options.find(NodeOptions.REJOINS)));
         this.failureDetector = new FailureDetectorHost(context, table, shards, hintBudget, lane);
         this.removal = new AutomaticRemoval(context, this, cluster.losses(), table, lane);
+        this.ephemeralRemoval = new EphemeralRemoval(context, this, connections, table, removal);
         this.retirement = new RetirementHost(context, connections, outbox, shards, lane, membership);
     }
 
     void start() {
         membership.start();
+        hasRestarted = membership.storedState().isPresent();
         removal.start();
     }
 
@@ -132,6 +137,10 @@ public final class MembershipHost implements MembershipContext {
         return rollbackGuard;
     }
 
+    public EphemeralRemoval ephemeralRemoval() {
+        return ephemeralRemoval;
+    }
+
     public MembershipProblems problems() {
         return cluster.problems();
     }
@@ -146,6 +155,9 @@ public final class MembershipHost implements MembershipContext {
     }
 
     void change(ClusterChange change, long timeoutNanos, Callback<ClusterState> callback) {
+        if (change.equals(new ClusterChange.Leave(context.id()))) {
+            cluster.ephemeralLeave().onLeaveRequested();
+        }
         membership.change(change, timeoutNanos, callback);
     }
 
@@ -156,6 +168,10 @@ public final class MembershipHost implements MembershipContext {
     /** See {@link Membership#handOverVote}. */
     void handOverVote(Runnable done) {
         membership.handOverVote(done);
+    }
+
+    boolean isClosing() {
+        return cluster.drainProtocol().isDraining() || cluster.ephemeralLeave().isClosing();
     }
 
     void ifVotersRespond(Runnable task) {
@@ -200,6 +216,10 @@ public final class MembershipHost implements MembershipContext {
     /** See {@link Membership#setRejection}. */
     public void setRejection(Optional<String> reason) {
         membership.setRejection(reason);
+    }
+
+    public boolean hasRestarted() {
+        return hasRestarted;
     }
 
     public boolean isRejected() {
@@ -267,6 +287,16 @@ public final class MembershipHost implements MembershipContext {
     }
 
     @Override
+    public boolean isEphemeral() {
+        return context.options().get(NodeOptions.EPHEMERAL);
+    }
+
+    @Override
+    public boolean isFormerMember() {
+        return context.options().get(NodeOptions.FORMER_MEMBER);
+    }
+
+    @Override
     public Departures departures() {
         List<NodeId> closing = new ArrayList<>();
         List<NodeId> closed = new ArrayList<>();
@@ -279,7 +309,7 @@ public final class MembershipHost implements MembershipContext {
                 (isConnected(id) ? closing : closed).add(id);
             }
         }
-        return new Departures(closing, closed);
+        return new Departures(closing, closed, ephemeralRemoval.absent(), ephemeralRemoval.replaceable());
     }
 
     @Override
@@ -317,6 +347,7 @@ public final class MembershipHost implements MembershipContext {
         failureDetector.setMembers(state);
         cluster.publish(state);
         retirement.onStateChanged(state);
+        ephemeralRemoval.watch();
     }
 
     @Override

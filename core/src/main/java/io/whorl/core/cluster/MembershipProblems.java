@@ -79,14 +79,13 @@ public final class MembershipProblems {
         if (closed.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(
-                "new nodes have joined while these members are closed: " + closed
-                        + ". They keep their replicas and votes, so start or remove them."
-                        + " If deployments replace the instances, stop each with leave() instead of close(), and set removeAfter");
+        return Optional.of("new nodes have joined while these members are closed: " + closed
+                + ". They keep their replicas and votes, so start or remove them."
+                + " If deployments replace the instances, set the option ephemeral on all of them");
     }
 
     private boolean hasClosed(NodeId node) {
-        return connections.hasSentGoodbye(node) && connections.incarnation(node).isEmpty();
+        return connections.hasClosed(node) && !connections.isEphemeral(node);
     }
 
     private long now() {

@@ -153,7 +153,8 @@ final class MoveProposer implements MoveReports {
         if (!finished.isEmpty() && waves.hasStragglers(finished, lane.nanoTime())) {
             return; // The lanes repeat their reports.
         }
-        Optional<ClusterChange> next = nextChange(state);
+        Optional<ClusterChange> revocation = cluster.ephemeralLeave().revocation(state);
+        Optional<ClusterChange> next = revocation.or(() -> nextChange(state));
         if (next.isEmpty() && isLeaving()) {
             // Poll, because no new epoch signals that the last hint has been handed off.
             scheduleStep(LEAVING_POLL_NANOS);
@@ -165,6 +166,9 @@ final class MoveProposer implements MoveReports {
                 @Override
                 public void onSuccess(ClusterState newState) {
                     failures = 0;
+                    if (revocation.isPresent()) {
+                        cluster.ephemeralLeave().onRevocationAnswered(newState);
+                    }
                     long elapsedNanos = lane.nanoTime() - startedAt;
                     long cooldown = change instanceof ClusterChange.FinishMoves ? 0 : COOLDOWN_FACTOR * elapsedNanos;
                     onProposalEnded(Math.max(BATCH_DELAY_NANOS, Math.min(SECOND, cooldown)));
@@ -251,6 +255,7 @@ final class MoveProposer implements MoveReports {
         ClusterChange begin =
                 new ClusterChange.BeginMoves(self, context.options().get(NodeOptions.MOVES_AT_ONCE));
         if (state.epoch() != nothingToBeginIn
+                && !cluster.ephemeralLeave().hasGivenUp()
                 && (layout.target().isPresent() || !layout.resizes().isEmpty())
                 && countMoves(layout, self) < context.options().get(NodeOptions.MOVES_AT_ONCE)
                 && state.after(begin).verdict() == ClusterChange.APPLIED) {
@@ -275,6 +280,15 @@ final class MoveProposer implements MoveReports {
                 .flatMap(state -> state.member(context.id()))
                 .filter(member -> member.status() == Member.MembershipStatus.LEAVING)
                 .isPresent();
+    }
+
+    boolean isProposing() {
+        return inFlight;
+    }
+
+    /** Returns true once this node has handed off all its data. */
+    boolean hasHandedOver() {
+        return leaving;
     }
 
     /**

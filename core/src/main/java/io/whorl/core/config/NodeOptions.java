@@ -76,8 +76,14 @@ public final class NodeOptions {
     /** The lost member whose slots this node takes when it joins. */
     public static final ConfigOption<NodeId> REPLACES = ConfigOption.optional("replaces");
 
-    /** The only cluster that the node may join, because it has set aside a damaged database of that cluster. Set by the host. */
+    /** The only cluster that the node may join, because it has set aside a database of that cluster. Set by the host. */
     public static final ConfigOption<ClusterId> REJOINS = ConfigOption.optional("rejoins");
+
+    /** Whether the node {@linkplain #REJOINS rejoins} because its membership has ended, and not because of damage. */
+    public static final ConfigOption<Boolean> FORMER_MEMBER = of("formerMember", false);
+
+    /** Whether the node will not come back once it has stopped. */
+    public static final ConfigOption<Boolean> EPHEMERAL = of("ephemeral", false);
 
     /** Whether the node's data survives a restart. Set by the host. */
     public static final ConfigOption<Boolean> PERSISTENT = of("persistent", true);

@@ -150,6 +150,9 @@ final class Discovery {
     }
 
     private String purpose() {
+        if (context.isFormerMember()) {
+            return "the data directory is that of a former member, so the node can only join the same cluster again; if that is permanently gone, use an empty directory. So far, ";
+        }
         return settings.rejoins().isPresent()
                 ? "the node's database is damaged, so it asks to be rebuilt as a new node. The database is kept, because "
                 : "";
@@ -226,7 +229,7 @@ final class Discovery {
                     election.firstContactPoint(),
                     settings.replaces(),
                     context.isPersistent(),
-                    settings.rejoins().isPresent());
+                    settings.rejoins().isPresent() && !context.isFormerMember());
             contacts.forEach(contact -> context.send(contact.node(), request));
         }
     }

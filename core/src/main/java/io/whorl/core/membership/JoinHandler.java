@@ -24,7 +24,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the joining node has the address of a disconnected member, it replaces that member. Unless the node names the
  * member in {@code replaces}, the replacement must pass the {@link LastCopyCheck}. A member that has closed
- * without a data directory is replaced from any address; the voter that proposes the admission decides that.
+ * without a data directory is replaced from any address, and so is an absent ephemeral one. The voter that proposes the
+ * admission decides that.
  */
 final class JoinHandler {
     private static final Logger LOG = LoggerFactory.getLogger(JoinHandler.class);
@@ -75,6 +76,7 @@ final class JoinHandler {
             return;
         }
         if (member.isPresent() || state.removed().contains(joiner.id())) {
+            context.send(from, new ClusterMessage.StateUpdate(state));
             reject(from, removedMessage(state, joiner));
             return;
         }

@@ -57,6 +57,12 @@ public final class LastCopyCheck {
         return objection(state, member, assumePersistent, context, LastCopyCheck::needsOfKeysAndWrites);
     }
 
+    /** Returns true if the responsive members have all that a member has, wherever that member stores it. */
+    public static boolean isRedundant(ClusterState state, NodeId member, Predicate<NodeId> isResponsive) {
+        return objection(state, member, isResponsive, LastCopyCheck::needsOfKeysAndWrites)
+                .isEmpty();
+    }
+
     /** Predicts how the cluster would respond if a member with a data directory started without its data. */
     public static Optional<Objection> objectionToSelfReplacement(
             ClusterState state, NodeId member, Predicate<NodeId> isResponsive) {

@@ -286,7 +286,10 @@ public final class Membership {
     private void onState(NodeId from, ClusterState newer) {
         disseminator.onStateReceived(from);
         ClusterState known = currentState.known();
-        if (known == null && !isMember(newer)) {
+        // An ephemeral node stores its removal even if it has missed its admission, so that its next start joins
+        // afresh.
+        boolean isOwnRemoval = context.isEphemeral() && newer.removed().contains(self.id());
+        if (known == null && !isMember(newer) && !isOwnRemoval) {
             return;
         }
         if (known != null && !newer.id().equals(known.id())) {
@@ -422,6 +425,8 @@ public final class Membership {
         context.onLeftCluster(
                 "node " + self.id() + " at " + self.address() + " is not a member of the cluster '" + state.name()
                         + "' (" + state.id() + ") as of epoch " + state.epoch()
-                        + ": it has left, or was removed. " + ClusterState.ADVICE_TO_FORMER_MEMBER);
+                        + (context.isEphemeral()
+                                ? ": it is ephemeral, and has left, or was removed while it was down, paused or cut off. Its next start joins as a new node"
+                                : ": it has left, or was removed. " + ClusterState.ADVICE_TO_FORMER_MEMBER));
     }
 }

@@ -64,7 +64,17 @@ public interface MembershipContext {
     /** Returns whether another member's data survives a restart; empty if this node has not learned that. */
     Optional<Boolean> isPersistent(NodeId member);
 
-    /** Returns the members that will never return. */
+    /** Returns true if this node will not come back once it has stopped. */
+    default boolean isEphemeral() {
+        return false;
+    }
+
+    /** Returns true if this node has set aside the database of a membership that has ended. */
+    default boolean isFormerMember() {
+        return false;
+    }
+
+    /** Returns the members that may never return. */
     default Departures departures() {
         return Departures.NONE;
     }

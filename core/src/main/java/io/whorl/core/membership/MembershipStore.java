@@ -2,6 +2,7 @@ package io.whorl.core.membership;
 
 import io.whorl.core.agreement.AgreementStore;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
@@ -112,6 +113,18 @@ public final class MembershipStore {
     /** Returns the newest stored cluster state. */
     public Optional<ClusterState> state() {
         return read(STATE).map(ClusterStateCodec::decode);
+    }
+
+    /** Returns the newest stored cluster state, if this version can read it and the node has left or was removed. */
+    public Optional<ClusterState> stateAfterMembership() {
+        return read(STATE)
+                .filter(bytes -> bytes[0] <= ClusterLevel.LATEST)
+                .map(ClusterStateCodec::decode)
+                .filter(state -> identity()
+                        .filter(own -> state.member(own.node())
+                                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
+                                .isEmpty())
+                        .isPresent());
     }
 
     /** Stores a newer state, and deletes the Paxos promises for its epoch, which are obsolete. */

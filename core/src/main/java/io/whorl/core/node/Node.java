@@ -245,6 +245,11 @@ public final class Node implements Gateway, ShutdownControl {
     }
 
     @Override
+    public void handOver(long timeoutNanos, Runnable done) {
+        context.ports().cluster().execute(() -> cluster.handOver(timeoutNanos, done));
+    }
+
+    @Override
     public void drain(Runnable drained) {
         context.ports().cluster().execute(() -> cluster.drain(drained));
     }

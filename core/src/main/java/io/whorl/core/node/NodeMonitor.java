@@ -68,6 +68,11 @@ public final class NodeMonitor {
         return context.options().get(NodeOptions.PERSISTENT);
     }
 
+    /** Returns true if this node or another one is known to be ephemeral. */
+    public boolean isEphemeral(NodeId node) {
+        return node.equals(id()) ? context.options().get(NodeOptions.EPHEMERAL) : connections.isEphemeral(node);
+    }
+
     /** Returns the newest cluster state that the node knows; empty until it belongs to a cluster. */
     public Optional<ClusterState> state() {
         return context.state();
@@ -84,6 +89,11 @@ public final class NodeMonitor {
 
     void setOpened(StorageEngine.PreviousShutdown previousShutdown) {
         opened = previousShutdown;
+    }
+
+    /** Returns true if the node was a member already when it started. Called on the cluster lane. */
+    public boolean hasRestarted() {
+        return cluster.membership().hasRestarted();
     }
 
     /** Describes what the node is waiting for while it belongs to no cluster. */

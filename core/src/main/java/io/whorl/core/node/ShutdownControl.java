@@ -2,10 +2,17 @@ package io.whorl.core.node;
 
 import io.whorl.core.ring.NodeId;
 
-/** The two steps in which a host stops a node. Callable on any thread. */
+/** The steps in which a host stops a node. Callable on any thread. */
 public interface ShutdownControl {
     /** Returns the node's identity; null if the node has not started. */
     NodeId id();
+
+    /**
+     * Makes an ephemeral node leave its cluster. The node serves requests meanwhile. Called at most once.
+     *
+     * @param done run on the cluster lane when the node has left or has given up, which may be shortly after the timeout
+     */
+    void handOver(long timeoutNanos, Runnable done);
 
     /**
      * Drains the node before it is {@linkplain #close closed}: peers stop sending requests to it, and it completes the

@@ -100,7 +100,8 @@ final class TransportListener implements Transport.Sink {
                 true,
                 false,
                 context.startPosition(),
-                context.deadlineClock().now());
+                context.deadlineClock().now(),
+                context.options().get(NodeOptions.EPHEMERAL));
     }
 
     @Override
@@ -254,6 +255,7 @@ final class TransportListener implements Transport.Sink {
         runOnClusterLane(() -> {
             membershipHost.failureDetector().onDisconnected(peer, peerIncarnation, closed);
             membershipHost.rollbackGuard().persist();
+            membershipHost.ephemeralRemoval().watch();
         });
     }
 

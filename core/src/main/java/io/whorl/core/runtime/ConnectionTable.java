@@ -168,6 +168,17 @@ public final class ConnectionTable {
         return handshake != null && handshake.supportsGoodbye();
     }
 
+    /** Returns true if the node's latest handshake has said that it is ephemeral. */
+    public boolean isEphemeral(NodeId node) {
+        Hello handshake = handshakes.get(node);
+        return handshake != null && handshake.ephemeral();
+    }
+
+    /** Returns true if the node's latest incarnation has sent its goodbye and has disconnected. */
+    public boolean hasClosed(NodeId node) {
+        return hasSentGoodbye(node) && incarnation(node).isEmpty();
+    }
+
     /** Returns the nodes whose handshakes were accepted, whether or not they are connected. */
     public List<NodeId> acceptedNodes() {
         return List.copyOf(handshakes.keySet());

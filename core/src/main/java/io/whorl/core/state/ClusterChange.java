@@ -82,7 +82,8 @@ public sealed interface ClusterChange {
     record DropIndex(long bucket, long number) implements ClusterChange {}
 
     /**
-     * Adds a member.
+     * Adds a member. If the given member is {@code LEAVING}, the change instead makes it active again; a voter of an older
+     * version reports that as already applied.
      *
      * @param member the new member
      * @param replaced a permanently lost member whose slots the new member takes over. If empty, the new member

@@ -138,8 +138,7 @@ public final class ClusterStateDraft {
         moveChanges.applyFreeSteps();
         dropLostMembers();
         if (membershipChanged) {
-            List<Member> staying = stayingMembers();
-            voters = VoterSelection.choose(staying.isEmpty() ? activeMembers() : staying, voters);
+            voters = chooseVoters();
         }
         return new ClusterState(
                 before.id(),
@@ -209,6 +208,18 @@ public final class ClusterStateDraft {
         }
         voters = VoterSelection.choose(candidates, voters);
         return ClusterChange.APPLIED;
+    }
+
+    /** Absent members keep their votes unless they would block the agreement, because nothing would give a vote back. */
+    private List<NodeId> chooseVoters() {
+        List<Member> staying = stayingMembers();
+        List<NodeId> chosen = VoterSelection.choose(staying.isEmpty() ? activeMembers() : staying, voters);
+        List<Member> present = staying.stream()
+                .filter(member -> !departures.absent().contains(member.id()))
+                .toList();
+        boolean isBlocked =
+                2 * chosen.stream().filter(departures.absent()::contains).count() >= chosen.size();
+        return isBlocked && !present.isEmpty() ? VoterSelection.choose(present, voters) : chosen;
     }
 
     private List<Member> stayingMembers() {

@@ -50,6 +50,12 @@ final class MemberChanges {
                     "node " + id + " at " + member.address() + " was a member and has left or was removed. "
                             + ClusterState.ADVICE_TO_FORMER_MEMBER);
         }
+        if (admit.member().status() == Member.MembershipStatus.LEAVING
+                && draft.has(id, Member.MembershipStatus.LEAVING)) {
+            draft.put(draft.member(id).orElseThrow().with(Member.MembershipStatus.ACTIVE));
+            planTarget(latestRing());
+            return ClusterChange.APPLIED;
+        }
         if (draft.member(id).isPresent()) {
             return ClusterChange.ALREADY_APPLIED;
         }
@@ -68,7 +74,7 @@ final class MemberChanges {
         Optional<Member> replaced = admit.replaced()
                 .flatMap(draft::member)
                 .filter(lost -> lost.status() != Member.MembershipStatus.REMOVED)
-                .or(() -> closedMemberIn(member.zone()));
+                .or(() -> predecessorIn(member.zone()));
         if (replaced.isPresent()) {
             remove(replaced.get().id(), Optional.of(id));
         } else {
@@ -79,10 +85,12 @@ final class MemberChanges {
         return ClusterChange.APPLIED;
     }
 
-    private Optional<Member> closedMemberIn(String zone) {
+    private Optional<Member> predecessorIn(String zone) {
+
+        List<NodeId> candidates = new ArrayList<>(draft.departures.closed());
+        candidates.addAll(draft.departures.replaceable());
         return draft.activeMembers().stream()
-                .filter(member ->
-                        member.zone().equals(zone) && draft.departures.closed().contains(member.id()))
+                .filter(member -> member.zone().equals(zone) && candidates.contains(member.id()))
                 .findFirst();
     }
 

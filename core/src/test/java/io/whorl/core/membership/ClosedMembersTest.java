@@ -165,7 +165,7 @@ class ClosedMembersTest {
         world.run(5_000);
 
         assertThat(state().voters()).contains(closed.id());
-        assertThat(problems()).singleElement().asString().contains("n2:1", "leave()", "removeAfter");
+        assertThat(problems()).singleElement().asString().contains("n2:1", "ephemeral");
         join(closed);
         close(closed);
         assertThat(problems()).isEmpty();

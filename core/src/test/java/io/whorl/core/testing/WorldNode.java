@@ -174,7 +174,8 @@ public final class WorldNode implements NodeListener {
                 supportsGoodbye,
                 hello.client(),
                 hello.position(),
-                sendsClock ? hello.clock() : 0);
+                sendsClock ? hello.clock() : 0,
+                hello.ephemeral());
     }
 
     public String waitingFor() {

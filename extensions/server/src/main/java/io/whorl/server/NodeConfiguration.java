@@ -52,6 +52,8 @@ record NodeConfiguration(ServerSettings settings) {
                 builder.removeAfter(value.asDuration());
             }
         });
+        builder.ephemeral(settings.isOn(ServerOption.EPHEMERAL));
+        apply(ServerOption.LEAVE_TIMEOUT, value -> builder.leaveTimeout(value.asDuration()));
         apply(ServerOption.REPLACES, value -> builder.replaces(value.text()));
         apply(ServerOption.COPY_OF, value -> builder.copyOf(value.text()));
         return builder;
@@ -72,7 +74,7 @@ record NodeConfiguration(ServerSettings settings) {
         List<String> warnings = new ArrayList<>(settings.fileWarnings());
         settings.unknownVariables()
                 .forEach(name -> warnings.add(name + " is not an option of 'whorl serve', and is ignored"));
-        if (!settings.has(ServerOption.DATA)) {
+        if (!settings.has(ServerOption.DATA) && !settings.isOn(ServerOption.EPHEMERAL)) {
             warnings.add("without --data, this node keeps its data in memory, and loses it when it stops");
         }
         settings.find(ServerOption.DATA)

@@ -65,6 +65,11 @@ enum ServerOption {
             "move-bandwidth"),
     EXCLUDE_AFTER("TIME", "How long a move waits for a dead source node. Default: 30s.", "exclude-after"),
     REMOVE_AFTER("TIME", "Remove members that have been dead for this long. Default: never.", "remove-after"),
+    EPHEMERAL(
+            ServerOption.SWITCH,
+            "This instance will not come back: on SIGTERM, it hands over its data and leaves.",
+            "ephemeral"),
+    LEAVE_TIMEOUT("TIME", "How long an ephemeral node hands over its data. Default: 20s.", "leave-timeout"),
     REPLACES("NODE", "The id of a permanently lost member that this node replaces.", "replaces"),
     COPY_OF("NAME", "The cluster from which the data directory was copied.", "copy-of"),
     READY_FILE(

@@ -138,6 +138,8 @@ final class ConfiguredNode {
         applyIfSet(properties.movesAtOnce(), builder::movesAtOnce);
         applyIfSet(properties.moveBandwidth(), size -> builder.moveBandwidth(size.toBytes()));
         applyIfSet(properties.excludeAfter(), builder::excludeAfter);
+        applyIfSet(properties.ephemeral(), builder::ephemeral);
+        applyIfSet(properties.leaveTimeout(), builder::leaveTimeout);
         if (!DurationBinding.NEVER.equals(properties.removeAfter())) {
             applyIfSet(properties.removeAfter(), builder::removeAfter);
         }

@@ -58,6 +58,9 @@ import org.springframework.util.unit.DataSize;
  *     the heap.
  * @param moveBandwidth Data per second that this node may receive for moves and repair, and separately send, unless a
  *     limit is set for the whole cluster. Default: 256MB.
+ * @param ephemeral Whether this instance will not come back once it has stopped. It then hands over its data and leaves
+ *     the cluster at shutdown, and is removed after a crash. Default: false.
+ * @param leaveTimeout Maximum time for which an ephemeral node hands over its data at shutdown. Default: 20 s.
  */
 @ConfigurationProperties("whorl")
 public record WhorlProperties(
@@ -90,13 +93,82 @@ public record WhorlProperties(
         @DefaultValue Cache cache,
         @DefaultValue Serialization serialization,
         @Nullable DataSize maxInMemoryBytes,
-        @Nullable DataSize moveBandwidth) {
+        @Nullable DataSize moveBandwidth,
+        @Nullable Boolean ephemeral,
+        @Nullable Duration leaveTimeout) {
     /** The value of a size property that means no bound. */
     static final DataSize UNBOUNDED = DataSize.ofBytes(-1);
 
     /** Marks the canonical constructor as the one that Spring binds. */
     @ConstructorBinding
     public WhorlProperties {}
+
+    /** Creates the properties without {@code ephemeral} and {@code leaveTimeout}. */
+    public WhorlProperties(
+            @Nullable String clusterName,
+            @Nullable String listen,
+            @Nullable String advertise,
+            List<String> contactPoints,
+            @Nullable Integer foundingNodes,
+            @Nullable Integer partitions,
+            @Nullable Path dataDirectory,
+            @Nullable Duration requestTimeout,
+            @Nullable Duration startTimeout,
+            @Nullable DataSize maxValueSize,
+            @Nullable Integer lanes,
+            @Nullable DataSize memory,
+            @Nullable DataSize hintBytesPerTarget,
+            @Nullable DataSize hintBytes,
+            @Nullable String zone,
+            @Nullable Integer weight,
+            @Nullable Integer movesAtOnce,
+            @Nullable Duration excludeAfter,
+            @Nullable String copyOf,
+            @Nullable String replaces,
+            @Nullable Duration removeAfter,
+            @Nullable Duration restartPatience,
+            @Nullable Path access,
+            Tls tls,
+            Map<String, Bucket> buckets,
+            Session session,
+            Cache cache,
+            Serialization serialization,
+            @Nullable DataSize maxInMemoryBytes,
+            @Nullable DataSize moveBandwidth) {
+        this(
+                clusterName,
+                listen,
+                advertise,
+                contactPoints,
+                foundingNodes,
+                partitions,
+                dataDirectory,
+                requestTimeout,
+                startTimeout,
+                maxValueSize,
+                lanes,
+                memory,
+                hintBytesPerTarget,
+                hintBytes,
+                zone,
+                weight,
+                movesAtOnce,
+                excludeAfter,
+                copyOf,
+                replaces,
+                removeAfter,
+                restartPatience,
+                access,
+                tls,
+                buckets,
+                session,
+                cache,
+                serialization,
+                maxInMemoryBytes,
+                moveBandwidth,
+                null,
+                null);
+    }
 
     /** Creates the properties without {@code moveBandwidth}. */
     public WhorlProperties(

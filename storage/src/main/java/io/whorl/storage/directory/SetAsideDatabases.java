@@ -15,12 +15,14 @@ import java.util.stream.Stream;
 /**
  * The damaged databases that a node has set aside in order to start with an empty one. Each is a data directory
  * named {@code damaged-<number>} within the node's own. Such a directory may instead have the original of a repaired table file.
+ * The intact database of a membership that has ended is in {@code former-<number>}.
  *
  * <p>Every change here takes effect with one rename of a {@code rocks} directory, so a crash leaves no database in part.
  */
 public final class SetAsideDatabases {
     private static final String PREFIX = "damaged-";
-    private static final Pattern NAME = Pattern.compile(PREFIX + "\\d{1,9}");
+    private static final String FORMER_PREFIX = "former-";
+    private static final Pattern NAME = Pattern.compile("(" + PREFIX + "|" + FORMER_PREFIX + ")" + "\\d{1,9}");
 
     /** The name of a database that is being deleted. */
     private static final String DISCARDED = "discarded";
@@ -48,12 +50,21 @@ public final class SetAsideDatabases {
 
     /** Moves the node's closed database aside, so that the next engine creates a new one. */
     public void setAside() throws IOException {
+        setAside(PREFIX);
+    }
+
+    /** Like {@link #setAside()}, for the database of a former member. */
+    public void setAsideFormer() throws IOException {
+        setAside(FORMER_PREFIX);
+    }
+
+    private void setAside(String prefix) throws IOException {
         if (!Files.isDirectory(data.database(), LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(data.database() + " is a link, so its replacement might be on another volume");
         }
         DirectoryLock lock = DirectoryLock.acquire(data.path());
         try (lock) {
-            DataDirectory aside = createDirectory();
+            DataDirectory aside = createDirectory(prefix);
             copyMarkers(data, aside);
             move(data.database(), aside.database());
             Files.deleteIfExists(data.durableMarker());
@@ -63,7 +74,7 @@ public final class SetAsideDatabases {
 
     /** Keeps a table file that is about to lose entries. */
     public void keepTable(Path table) throws IOException {
-        Path tables = Files.createDirectory(createDirectory().path().resolve(TABLES));
+        Path tables = Files.createDirectory(createDirectory(PREFIX).path().resolve(TABLES));
         try {
             Files.createLink(tables.resolve(table.getFileName()), table);
         } catch (IOException | UnsupportedOperationException e) {
@@ -73,13 +84,13 @@ public final class SetAsideDatabases {
         SyncedFiles.syncDirectory(tables.getParent());
     }
 
-    private DataDirectory createDirectory() throws IOException {
+    private DataDirectory createDirectory(String prefix) throws IOException {
         int number = directories().stream()
                         .mapToInt(SetAsideDatabases::numberOf)
                         .max()
                         .orElse(0)
                 + 1;
-        Path created = Files.createDirectory(data.path().resolve(PREFIX + number));
+        Path created = Files.createDirectory(data.path().resolve(prefix + number));
         SyncedFiles.syncDirectory(data.path());
         return new DataDirectory(created);
     }
@@ -163,7 +174,8 @@ public final class SetAsideDatabases {
     }
 
     private static int numberOf(DataDirectory aside) {
-        return Integer.parseInt(aside.path().getFileName().toString().substring(PREFIX.length()));
+        String name = aside.path().getFileName().toString();
+        return Integer.parseInt(name.substring(name.indexOf('-') + 1));
     }
 
     private static void copyMarkers(DataDirectory from, DataDirectory to) throws IOException {

@@ -53,7 +53,8 @@ public final class HandshakeCodec {
                 .setClient(hello.client())
                 .setAnswersClients(!hello.client())
                 .setPosition(hello.position())
-                .setClock(hello.clock());
+                .setClock(hello.clock())
+                .setEphemeral(hello.ephemeral());
         hello.previousLineage().ifPresent(wire::setPreviousLine);
         return Wire.Handshake.newBuilder().setHello(wire).build().toByteArray();
     }
@@ -125,7 +126,8 @@ public final class HandshakeCodec {
                         wire.getAnswersGoodbye(),
                         wire.getClient(),
                         FieldCodec.nonNegative(wire.getPosition(), "a position"),
-                        wire.getClock()),
+                        wire.getClock(),
+                        wire.getEphemeral()),
                 List.copyOf(wire.getVersionsList()),
                 wire.getAnswersClients());
     }

@@ -123,12 +123,22 @@ public final class Connection {
     /** Starts the handshake and its timeout. Called when the pipe is connected. */
     public void start() {
         handshake.begin().forEach(pipe::sendHandshake);
-        pipe.schedule(registry.options().handshakeTimeout(), () -> {
-            if (phase == ConnectionPhase.HANDSHAKE) {
-                onViolation("no handshake within "
-                        + DurationText.of(registry.options().handshakeTimeout()));
-            }
-        });
+        pipe.schedule(registry.options().handshakeTimeout(), this::onHandshakeTimeout);
+    }
+
+    /** Closes the connection unless its handshake is over. */
+    public void onHandshakeTimeout() {
+        if (phase != ConnectionPhase.HANDSHAKE) {
+            return;
+        }
+        String reason =
+                "no handshake within " + DurationText.of(registry.options().handshakeTimeout());
+        if (dialer == null) {
+            onViolation(reason);
+        } else {
+            registry.errorLog().unanswered(dialer.address().toString(), reason);
+            fail(reason);
+        }
     }
 
     /** Sends an envelope. Returns false if too many bytes are in flight. May be called on any thread. */

@@ -33,6 +33,16 @@ public final class PeerErrorLog {
         warnOnce("violation " + host(remote), "closed the connection with {}: {}", remote, reason);
     }
 
+    /** Records a hello without an answer. That is no warning, because a node binds its port before it opens its database. */
+    void unanswered(String address, String reason) {
+        if (shouldWarn("unanswered " + address, System.nanoTime())) {
+            LOG.info(
+                    "no connection with {} yet: {}. A node there is starting or paused, or the port is that of another program",
+                    address,
+                    reason);
+        }
+    }
+
     /** The port of an incoming connection changes with every attempt, so only the host identifies its origin. */
     private static String host(String remote) {
         int colon = remote.lastIndexOf(':');

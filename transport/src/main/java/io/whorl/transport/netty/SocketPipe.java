@@ -153,6 +153,8 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
             connection.onCertificateRenewed();
         } else if (event == TlsPeerVerifier.VerificationEvent.CLOSED_AFTER_HANDSHAKE) {
             connection.onClosedAfterTls();
+        } else if (event == TlsPeerVerifier.VerificationEvent.HANDSHAKE_TIMED_OUT) {
+            connection.onHandshakeTimeout();
         }
     }
 

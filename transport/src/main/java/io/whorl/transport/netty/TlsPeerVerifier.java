@@ -6,6 +6,7 @@ import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.util.ReferenceCountUtil;
 import io.whorl.transport.tls.TlsContext;
 import java.nio.channels.ClosedChannelException;
@@ -27,6 +28,9 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 final class TlsPeerVerifier extends ChannelInboundHandlerAdapter {
     /** The user events that this handler fires to the following handlers. */
     enum VerificationEvent {
+        /** The dialed peer has not answered in time. */
+        HANDSHAKE_TIMED_OUT,
+
         /** This side has a newer certificate than the one that it presented. */
         CERTIFICATE_RENEWED,
         /** The dialed side has closed the connection after the TLS handshake, without sending any data. */
@@ -167,6 +171,8 @@ final class TlsPeerVerifier extends ChannelInboundHandlerAdapter {
             if (dialed) {
                 reject("it closed the connection instead of responding with TLS: start it with tls(…), or see its log");
             }
+        } else if (dialed && cause instanceof SslHandshakeTimeoutException) {
+            context.fireUserEventTriggered(VerificationEvent.HANDSHAKE_TIMED_OUT);
         } else if (cause instanceof NotSslRecordException) {
             reject("it responds without TLS: start it with tls(…) too");
         } else {

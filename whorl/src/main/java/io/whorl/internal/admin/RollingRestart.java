@@ -114,7 +114,8 @@ public final class RollingRestart {
         }
     }
 
-    private SafeStopCheck startCheck() {
+    /** Starts a check, which is cancelled if the node stops. */
+    public SafeStopCheck startCheck() {
         SafeStopCheck check = new SafeStopCheck(node, dataReports, lane);
         pendingChecks.add(check);
         check.done().whenComplete((done, failure) -> pendingChecks.remove(check));

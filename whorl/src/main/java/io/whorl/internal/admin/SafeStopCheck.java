@@ -21,10 +21,13 @@ import org.slf4j.LoggerFactory;
  * moving, every replica is up to date, no node stores hints, and in-memory data has a second copy. Polls on the cluster
  * lane.
  */
-final class SafeStopCheck {
+public final class SafeStopCheck {
     private static final Logger LOG = LoggerFactory.getLogger(SafeStopCheck.class);
     private static final long MIN_POLL_NANOS = 20_000_000L;
     private static final long MAX_POLL_NANOS = 2_000_000_000L;
+
+    /** Applies while the check sends no messages. */
+    private static final long MAX_LOCAL_POLL_NANOS = 500_000_000L;
     /**
      * A member of an older version never responds. After this many retries the check relies on what this node knows of
      * it.
@@ -54,12 +57,12 @@ final class SafeStopCheck {
     }
 
     /** Returns a future that completes on the lane when another node may be stopped. {@link #cancel} cancels it. */
-    CompletableFuture<Void> done() {
+    public CompletableFuture<Void> done() {
         return done;
     }
 
     /** Returns what the check is waiting for, as a clause that can follow "since". */
-    String reason() {
+    public String reason() {
         return reason;
     }
 
@@ -69,7 +72,7 @@ final class SafeStopCheck {
     }
 
     /** Cancels the check, because the caller has stopped waiting. */
-    void cancel() {
+    public void cancel() {
         done.cancel(false);
     }
 
@@ -89,7 +92,8 @@ final class SafeStopCheck {
             loggedReason = reason;
             LOG.info("node {}: no other node should be stopped yet, since {}", node.id(), reason);
         }
-        lane.schedule(delayNanos, () -> poll(Math.min(MAX_POLL_NANOS, delayNanos + delayNanos / 2)));
+        long maxDelayNanos = requestId == 0 ? MAX_LOCAL_POLL_NANOS : MAX_POLL_NANOS;
+        lane.schedule(delayNanos, () -> poll(Math.min(maxDelayNanos, delayNanos + delayNanos / 2)));
     }
 
     private Optional<String> obstacle() {
@@ -179,12 +183,12 @@ final class SafeStopCheck {
 
     /**
      * Finds data whose only copy is in one member's memory. It is lost when that member stops, and waiting does not
-     * help.
+     * help. An ephemeral member hands such data over.
      */
     private Optional<String> checkInMemoryCopies(ClusterState state) {
         for (Member member : state.members()) {
             DataReport report = dataReports.response(member.id(), requestId).orElse(null);
-            if (report == null || report.persistent()) {
+            if (report == null || report.persistent() || node.isEphemeral(member.id())) {
                 continue;
             }
             for (BucketKeyCount keyCount : report.buckets()) {

@@ -34,14 +34,23 @@ record RejoinNote(ClusterId cluster, String clusterName, Address address, List<A
                 .isPresent()) {
             return Optional.empty();
         }
-        List<Address> peers = state.members().stream()
-                .filter(member -> !member.id().equals(self) && member.status() != Member.MembershipStatus.REMOVED)
-                .map(Member::address)
-                .toList();
+
         return state.member(self)
                 .filter(member -> member.status() != Member.MembershipStatus.REMOVED
                         && member.status() != Member.MembershipStatus.LEAVING)
-                .map(member -> new RejoinNote(state.id(), state.name(), member.address(), peers));
+                .map(member -> new RejoinNote(state.id(), state.name(), member.address(), peersOf(state, self)));
+    }
+
+    /** Returns the note of a node whose membership has ended. */
+    static RejoinNote ofFormerMember(ClusterState state, NodeId self, Address address) {
+        return new RejoinNote(state.id(), state.name(), address, peersOf(state, self));
+    }
+
+    private static List<Address> peersOf(ClusterState state, NodeId self) {
+        return state.members().stream()
+                .filter(member -> !member.id().equals(self) && member.status() != Member.MembershipStatus.REMOVED)
+                .map(Member::address)
+                .toList();
     }
 
     static Optional<RejoinNote> read(Path database) {

@@ -5,7 +5,7 @@ import io.whorl.storage.directory.SealedFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The files in a damaged database that record how far its {@link SelfReplacement} has come. */
+/** The files in a database that record how far its {@link SelfReplacement} has come. */
 enum ReplacementMarker {
     /** The node has tried to pass its writes on, so the next start replaces the database. */
     HANDING_OVER("HANDING-OVER"),
@@ -14,7 +14,10 @@ enum ReplacementMarker {
      * Makes the next start use the database if it still opens. The cluster may need this member, for example to replace
      * another one first.
      */
-    NOT_ADMITTED("NOT-ADMITTED");
+    NOT_ADMITTED("NOT-ADMITTED"),
+
+    /** The database of a former member has no records and no hints, so it is deleted once the node has joined again. */
+    EMPTY("EMPTY");
 
     private final String file;
 

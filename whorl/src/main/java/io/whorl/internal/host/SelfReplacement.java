@@ -8,6 +8,7 @@ import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
@@ -36,6 +37,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The members cannot know of writes that only this node has. A database that still opens is therefore used until
  * the peers have its writes. It then stays on the disk as a whole.
+ *
+ * <p>An ephemeral node treats the database of a membership that has ended in the same way, at any address.
  */
 public final class SelfReplacement {
     private static final Logger LOG = LoggerFactory.getLogger(SelfReplacement.class);
@@ -45,12 +48,13 @@ public final class SelfReplacement {
     private final Path database;
     private final SetAsideDatabases setAside;
 
-    /** Present if this incarnation has started in the place of a damaged member. */
+    /** Present if this incarnation has started in the place of a damaged or former member. */
     private Optional<RejoinNote> rejoining = Optional.empty();
 
     private Optional<RejoinNote> storedNote = Optional.empty();
     private ClusterState notedState;
     private boolean wasNotAdmitted;
+    private boolean isFormerMember;
 
     SelfReplacement(Config config, Path directory) {
         DataDirectory data = new DataDirectory(directory.toAbsolutePath().normalize());
@@ -94,6 +98,10 @@ public final class SelfReplacement {
             return open(address);
         }
         wasNotAdmitted = ReplacementMarker.NOT_ADMITTED.delete(database);
+        Optional<RejoinNote> former = endedMembership(engine, address);
+        if (former.isPresent()) {
+            return joinAfresh(engine, former.get());
+        }
         Optional<StorageException> damage = damage();
         Optional<RejoinNote> note = damage.flatMap(any -> ownNote(address));
         boolean hasTriedHandOver = ReplacementMarker.HANDING_OVER.isIn(database);
@@ -109,6 +117,51 @@ public final class SelfReplacement {
         }
         engine.close();
         return replace(note.get(), damage.get());
+    }
+
+    private Optional<RejoinNote> endedMembership(StorageEngine engine, Supplier<Optional<Address>> address) {
+        if (!config.get(NodeOptions.EPHEMERAL)) {
+            return Optional.empty();
+        }
+        MembershipStore store = new MembershipStore(engine);
+        return StorageFailure.<Optional<ClusterState>>getUnlessCorrupt(
+                        store::stateAfterMembership, damage -> Optional.empty())
+                .filter(state -> state.name().equals(config.get(NodeOptions.CLUSTER_NAME)))
+                .flatMap(state -> address.get()
+                        .map(own -> RejoinNote.ofFormerMember(
+                                state, store.identity().orElseThrow().node(), own)));
+    }
+
+    private StorageEngine joinAfresh(StorageEngine engine, RejoinNote note) {
+        if (isEmpty(engine, Space.RECORDS) && isEmpty(engine, Space.HINTS)) {
+            ReplacementMarker.EMPTY.write(database);
+        }
+        note.write(database);
+        engine.close();
+        try {
+            setAside.setAsideFormer();
+        } catch (IOException e) {
+            throw new StorageException(
+                    StorageErrorType.IO,
+                    "the database of the former member cannot be set aside: " + e
+                            + ". Start the node with an empty directory",
+                    e);
+        }
+        LOG.info(
+                "{} was the directory of a member that has left or was removed. This node joins as a new one",
+                directory);
+        isFormerMember = true;
+        return openReplacement(note);
+    }
+
+    private static boolean isEmpty(StorageEngine engine, Space space) {
+        return StorageFailure.getUnlessCorrupt(
+                () -> {
+                    try (StorageEngine.Cursor entries = engine.scanOnce(space, new byte[0], null)) {
+                        return !entries.next();
+                    }
+                },
+                damage -> false);
     }
 
     /** A node with another address or cluster name would not take the member's place. Its directory may be a copy. */
@@ -129,6 +182,10 @@ public final class SelfReplacement {
                 "The damaged database is set aside as {}, and this node asks to be rebuilt from the other members. If they refuse, the database is put back, and the advice at the end of this message applies. The damage: {}",
                 setAside.latest().orElseThrow(),
                 damage.getMessage());
+        return openReplacement(note);
+    }
+
+    private StorageEngine openReplacement(RejoinNote note) {
         rejoining = Optional.of(note);
         try {
             return openEngine();
@@ -150,6 +207,7 @@ public final class SelfReplacement {
     public Config configure(Config options) {
         return rejoining
                 .map(note -> options.with(NodeOptions.REJOINS, note.cluster())
+                        .with(NodeOptions.FORMER_MEMBER, isFormerMember)
                         .with(
                                 NodeOptions.CONTACT_POINTS,
                                 Stream.concat(options.get(NodeOptions.CONTACT_POINTS).stream(), note.peers().stream())
@@ -206,6 +264,13 @@ public final class SelfReplacement {
                 .filter(damaged -> RejoinNote.read(damaged)
                         .filter(note -> note.cluster().equals(cluster))
                         .isPresent())
+                .toList();
+    }
+
+    /** Returns the databases that were set aside and have no data. */
+    public List<Path> emptyDatabases() {
+        return setAside.databases().stream()
+                .filter(ReplacementMarker.EMPTY::isIn)
                 .toList();
     }
 

@@ -51,7 +51,7 @@ final class DamagedFileCleanup {
         return replacement.setAside().occupiedDirectories().stream()
                 .map(Path::toString)
                 .reduce((first, second) -> first + " and " + second)
-                .map(directories -> "the damaged files in " + directories
+                .map(directories -> "the files that were set aside in " + directories
                         + " may have writes that no other member has. They stay even if their keys are deleted."
                         + " Delete them when the node is rebuilt and you miss no data");
     }
@@ -70,6 +70,9 @@ final class DamagedFileCleanup {
     }
 
     private void advance() throws IOException {
+        for (Path empty : replacement.emptyDatabases()) {
+            replacement.setAside().discard(empty);
+        }
         if (replacement.setAside().deleteDiscardedFile()) {
             schedule(DELETE_PAUSE_NANOS, this::advance);
         } else if (oldestDatabase().isPresent()) {
@@ -86,7 +89,9 @@ final class DamagedFileCleanup {
     private void discard() throws IOException {
         Optional<Path> database = oldestDatabase();
         if (database.isPresent()) {
-            LOG.warn("Deleting the damaged database {}, because the rebuild needs its space", database.get());
+            LOG.warn(
+                    "Deleting the database {}, which was set aside, because the rebuild needs its space",
+                    database.get());
             replacement.setAside().discard(database.get());
         }
         advance();

@@ -145,8 +145,8 @@ final class Decommission {
         return requests.node().id();
     }
 
-    private static Optional<WhorlException> failureOf(StopReason reason) {
-        return reason.kind() == StopReason.Kind.LEFT
+    private Optional<WhorlException> failureOf(StopReason reason) {
+        return reason.kind() == StopReason.Kind.LEFT || shutdown.hasLeft()
                 ? Optional.empty()
                 : Optional.of(new NodeClosedException(
                         Outcome.UNKNOWN,

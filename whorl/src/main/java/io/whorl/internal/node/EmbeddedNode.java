@@ -422,7 +422,8 @@ public final class EmbeddedNode extends ClusterOperationsDelegate
 
     @Override
     public void close() {
-        close(NodeSupervisor.DRAIN_TIMEOUT);
+        requests.requireMayBlock();
+        supervisor.close(config.get(HostOptions.LEAVE_TIMEOUT), NodeSupervisor.DRAIN_TIMEOUT);
     }
 
     @Override
@@ -431,7 +432,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate
             throw new IllegalArgumentException("drain was " + DurationText.of(drain) + "; expected zero or more");
         }
         requests.requireMayBlock();
-        supervisor.close(drain);
+        supervisor.close(drain, drain);
     }
 
     /**
@@ -474,7 +475,15 @@ public final class EmbeddedNode extends ClusterOperationsDelegate
     /** Returns true once the application has begun to close the node, but not if it stops for another reason. */
     public boolean isClosed() {
         StopReason reason = shutdown.reason();
-        return reason != null && reason.kind() == StopReason.Kind.CLOSED;
+        return reason == null ? shutdown.isHandingOver() : reason.kind() == StopReason.Kind.CLOSED;
+    }
+
+    /** Returns true if the node is ephemeral, and has stopped because its membership has ended. */
+    public boolean canJoinAfresh() {
+        StopReason reason = shutdown.reason();
+        return config.get(NodeOptions.EPHEMERAL)
+                && reason != null
+                && (reason.kind() == StopReason.Kind.REMOVED || reason.kind() == StopReason.Kind.LEFT);
     }
 
     /** For the testkit; see {@link LocalLocks#renewBeforeSkip}. */

@@ -52,6 +52,10 @@ final class NodeShutdown {
     private final AtomicBoolean started = new AtomicBoolean();
     private final CompletableFuture<StopReason> stopped = new CompletableFuture<>();
     private final CompletableFuture<Void> finished = new CompletableFuture<>();
+    private final AtomicBoolean handingOver = new AtomicBoolean();
+    private final CompletableFuture<Void> handedOver = new CompletableFuture<>();
+    private volatile boolean hasLeft;
+
     /** Volatile, so that the compiler cannot eliminate the test allocation. */
     private volatile byte[] probe;
 
@@ -122,6 +126,36 @@ final class NodeShutdown {
         inFlight.close(() -> localLocks.releaseAll().thenRun(onDrained));
     }
 
+    /** Makes an ephemeral node leave, and waits until it has left or given up. Only the first call's timeout counts. */
+    void handOver(Duration timeout) {
+        if (reason() != null) {
+            return;
+        }
+        if (handingOver.compareAndSet(false, true)) {
+            long nanos = Math.min(TimeUnit.NANOSECONDS.convert(timeout), Long.MAX_VALUE / 2);
+            step("handing over the data", () -> {
+                node.handOver(nanos, () -> handedOver.complete(null));
+                await(handedOver, platform.nanoTime() + nanos + TimeUnit.SECONDS.toNanos(MAX_WAIT_SECONDS));
+            });
+            handedOver.complete(null);
+        }
+        platform.join(handedOver);
+    }
+
+    void onLeft() {
+        hasLeft = true;
+    }
+
+    /** Returns true if the node has completed its leave, also if it stops as {@code CLOSED}. */
+    boolean hasLeft() {
+        return hasLeft;
+    }
+
+    /** Returns true once {@link #handOver} has been called. Its caller then stops the node. */
+    boolean isHandingOver() {
+        return handingOver.get();
+    }
+
     /** Stops the node. Returns immediately if another thread has already begun to. */
     void stop(StopReason cause, Duration drain, Consumer<StopReason> onRejecting) {
         rejectRequests(cause);
@@ -129,6 +163,7 @@ final class NodeShutdown {
             return;
         }
         StopReason first = reason.get();
+        handedOver.complete(null);
         awaitMemory();
         step("announcing the shutdown", () -> onRejecting.accept(first));
         step("draining the requests", () -> drainRequests(first, drain));
@@ -192,7 +227,9 @@ final class NodeShutdown {
     private void drainRequests(StopReason cause, Duration drain) {
         long startedAt = platform.nanoTime();
         CompletableFuture<Void> peersDrained = new CompletableFuture<>();
-        boolean graceful = cause.kind() == StopReason.Kind.CLOSED || cause.kind() == StopReason.Kind.LEFT;
+        boolean graceful = cause.kind() == StopReason.Kind.CLOSED
+                || cause.kind() == StopReason.Kind.LEFT
+                || (cause.kind() == StopReason.Kind.START_FAILED && isHandingOver());
         if (graceful) {
             clients.start();
             node.drain(() -> peersDrained.complete(null));

@@ -68,6 +68,11 @@ final class NodeSupervisor {
     private final long openedAt;
     private final boolean isRejoining;
     private final Optional<ReplacementMonitor> replacement;
+    private final boolean isEphemeral;
+    private final EphemeralReadiness ephemeralReadiness;
+
+    /** Used on the cluster lane. */
+    private boolean hasHandedOver;
 
     /** @param admitted completed when the node has become a member */
     NodeSupervisor(
@@ -93,6 +98,9 @@ final class NodeSupervisor {
         this.lane = resources.lanes().cluster();
         this.openedAt = lane.nanoTime();
         this.isRejoining = resources.configure(config).find(NodeOptions.REJOINS).isPresent();
+        this.isEphemeral = config.get(NodeOptions.EPHEMERAL);
+        this.ephemeralReadiness = new EphemeralReadiness(
+                node.monitor(), rollingRestart, lane, config.nanos(HostOptions.START_TIMEOUT) / 2);
         this.replacement = resources
                 .replacement()
                 .map(own -> new ReplacementMonitor(own, node, lane, damage -> onDamaged(own, damage)));
@@ -129,11 +137,10 @@ final class NodeSupervisor {
         Throwable cause;
         try {
             platform.get(admitted, config.nanos(HostOptions.START_TIMEOUT));
-            // Needs no timeout: RebuildMonitor completes it by the start timeout at the latest.
-            platform.get(rebuilt, Platform.FOREVER);
+            awaitData();
             return;
         } catch (TimeoutException e) {
-            reason = describeStartTimeout();
+            reason = admitted.isDone() ? describeStall() : describeStartTimeout();
             cause = null;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -143,8 +150,31 @@ final class NodeSupervisor {
             reason = e.getCause().getMessage();
             cause = e.getCause().getCause();
         }
+        if (isEphemeral) {
+            // The node may have a vote and slots already.
+            shutdown.handOver(config.get(HostOptions.LEAVE_TIMEOUT));
+        }
         stop(new StopReason(StopReason.Kind.START_FAILED, reason, Optional.ofNullable(cause)));
         throw new StartFailedException("node " + node.id() + " at " + address + " did not start: " + reason, cause);
+    }
+
+    /** Only an ephemeral node times out here, because {@link RebuildMonitor} ends by the start timeout at the latest. */
+    private void awaitData() throws InterruptedException, ExecutionException, TimeoutException {
+        long timeout = config.nanos(HostOptions.START_TIMEOUT);
+        while (isEphemeral && !rebuilt.isDone()) {
+            long left = timeout - ephemeralReadiness.stalledNanos();
+            if (left <= 0) {
+                throw new TimeoutException();
+            }
+            platform.await(rebuilt, left);
+        }
+        platform.get(rebuilt, Platform.FOREVER);
+    }
+
+    private String describeStall() {
+        return "an ephemeral node is ready when another node may stop, but there was no progress toward that for "
+                + DurationText.of(config.get(HostOptions.START_TIMEOUT)) + " (startTimeout), since "
+                + ephemeralReadiness.obstacle();
     }
 
     private String describeStartTimeout() {
@@ -200,12 +230,16 @@ final class NodeSupervisor {
     }
 
     private void completeWhenRebuilt(ClusterState state) {
-        Duration left = config.get(HostOptions.START_TIMEOUT).minusNanos(lane.nanoTime() - openedAt);
-        new RebuildMonitor(node.monitor(), lane, left, () -> {
-                    rebuilt.complete(state);
-                    callbacks.run(() -> ready.complete(host));
-                })
-                .start(config.get(HostOptions.LANES));
+        Runnable complete = () -> {
+            rebuilt.complete(state);
+            callbacks.run(() -> ready.complete(host));
+        };
+        if (isEphemeral) {
+            ephemeralReadiness.start(complete);
+        } else {
+            Duration left = config.get(HostOptions.START_TIMEOUT).minusNanos(lane.nanoTime() - openedAt);
+            new RebuildMonitor(node.monitor(), lane, left, complete).start(config.get(HostOptions.LANES));
+        }
     }
 
     void onStartFailed(String reason) {
@@ -215,15 +249,23 @@ final class NodeSupervisor {
     }
 
     void onLeaving(Runnable onDrained) {
+        hasHandedOver = true;
         shutdown.leave(onDrained);
         lane.schedule(DRAIN_TIMEOUT.toNanos(), onDrained);
     }
 
     void onLeftCluster(String reason) {
-        boolean left = node.state()
-                .flatMap(last -> last.member(node.id()))
-                .filter(self -> self.status() == Member.MembershipStatus.LEAVING)
-                .isPresent();
+        boolean left = isEphemeral
+                ? hasHandedOver
+                : node.state()
+                        .flatMap(last -> last.member(node.id()))
+                        .filter(self -> self.status() == Member.MembershipStatus.LEAVING)
+                        .isPresent();
+        if (left && shutdown.isHandingOver()) {
+            LOG.info("node {} has handed over its data, and has left the cluster", node.id());
+            shutdown.onLeft();
+            return;
+        }
         LOG.info("{}", reason);
         stopFromWithin(new StopReason(left ? StopReason.Kind.LEFT : StopReason.Kind.REMOVED, reason, Optional.empty()));
     }
@@ -249,7 +291,10 @@ final class NodeSupervisor {
 
     // ---- stopping
 
-    void close(Duration drain) {
+    void close(Duration leaveTimeout, Duration drain) {
+        if (isEphemeral) {
+            shutdown.handOver(leaveTimeout);
+        }
         shutdown.stop(new StopReason(StopReason.Kind.CLOSED, "closed", Optional.empty()), drain, this::onStopping);
         // Wait even if another call initiated the shutdown.
         shutdown.await();

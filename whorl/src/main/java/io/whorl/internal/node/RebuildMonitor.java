@@ -26,7 +26,7 @@ final class RebuildMonitor {
      * How long to wait without progress while a member is unreachable. If the rebuild needs that member, it could stall
      * for days.
      */
-    private static final long STALL_TIMEOUT_NANOS = 5_000_000_000L;
+    static final long STALL_TIMEOUT_NANOS = 5_000_000_000L;
 
     private final NodeMonitor node;
     private final Lane lane;

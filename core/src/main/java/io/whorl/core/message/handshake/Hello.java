@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param position the sender's storage position ({@link io.whorl.core.spi.StorageEngine#position}) when this
  *     incarnation started, or 0 if not reported
  * @param clock a reading of the sender's deadline clock; 0 from a client or an older release
+ * @param ephemeral true if the sender will not come back once it has stopped
  */
 public record Hello(
         String clusterName,
@@ -38,7 +39,8 @@ public record Hello(
         boolean supportsGoodbye,
         boolean client,
         long position,
-        long clock) {
+        long clock,
+        boolean ephemeral) {
 
     /** Creates the hello of a node. */
     public Hello(
@@ -65,7 +67,8 @@ public record Hello(
                 supportsGoodbye,
                 false,
                 0,
-                0);
+                0,
+                false);
     }
 
     /** Creates the hello of a node that supports everything that this version supports. */
@@ -118,7 +121,8 @@ public record Hello(
                 true,
                 true,
                 0,
-                0);
+                0,
+                false);
     }
 
     /**

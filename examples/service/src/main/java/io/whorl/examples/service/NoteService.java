@@ -25,9 +25,6 @@ final class NoteService {
     private static final int HTTP_DRAIN_SECONDS = 1;
     private static final Duration READINESS_TIMEOUT = Duration.ofMinutes(2);
 
-    /** The platform's grace period must exceed this by the ten seconds that {@code close()} may take. */
-    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(15);
-
     private final Whorl node;
     private final Bucket<String, byte[]> notes;
     private final HttpServer server;
@@ -62,24 +59,12 @@ final class NoteService {
         ready = true;
     }
 
-    /**
-     * Stops the HTTP server, and then the node.
-     *
-     * @param forGood true if this instance will not start again with its data
-     */
-    void stop(boolean forGood) {
+    /** Stops the HTTP server, and then the node. */
+    void stop() {
         ready = false;
         server.stop(HTTP_DRAIN_SECONDS);
         threads.shutdown();
-        try {
-            if (forGood && node.members().size() > 1) {
-                node.leave(LEAVE_TIMEOUT);
-            }
-        } catch (WhorlException e) {
-            System.err.println("Closing without having left: " + e.getMessage());
-        } finally {
-            node.close();
-        }
+        node.close();
     }
 
     private void serveNote(HttpExchange exchange) throws IOException {

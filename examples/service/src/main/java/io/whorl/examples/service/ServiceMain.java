@@ -6,7 +6,6 @@ import io.whorl.WhorlBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -18,7 +17,7 @@ import java.util.Optional;
  * <li>{@code NOTES_CONTACT_POINTS}: addresses, separated by commas; without them, the instance starts a cluster
  * <li>{@code NOTES_FOUNDING_NODES}: how many instances bootstrap the cluster together
  * <li>{@code NOTES_DATA}: the data directory; without it, the data is in memory
- * <li>{@code NOTES_REPLACED}: true if deployments replace instances instead of restarting them
+ * <li>{@code NOTES_EPHEMERAL}: true if deployments replace instances instead of restarting them
  * </ul>
  */
 public final class ServiceMain {
@@ -27,27 +26,25 @@ public final class ServiceMain {
     /** Runs until SIGTERM, or until the node stops itself. */
     public static void main(String[] args) throws IOException {
         String host = setting("HOST").orElse("127.0.0.1");
-        boolean replaced = setting("REPLACED").map(Boolean::parseBoolean).orElse(false);
+
         InetSocketAddress http = new InetSocketAddress(host, number("HTTP_PORT").orElse(8080));
 
-        Whorl node = builder(host, replaced).start();
+        Whorl node = builder(host).start();
         NoteService service = new NoteService(node, http);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> service.stop(replaced)));
+        Runtime.getRuntime().addShutdownHook(new Thread(service::stop));
         node.stopped().thenAccept(ServiceMain::exit);
         service.becomeReady();
         System.out.println("Ready at http://" + host + ":" + service.port());
     }
 
-    private static WhorlBuilder builder(String host, boolean replaced) {
+    private static WhorlBuilder builder(String host) {
         WhorlBuilder builder = Whorl.builder()
                 .clusterName("notes")
                 .listen(host, number("NODE_PORT").orElse(7701));
         setting("CONTACT_POINTS").ifPresent(addresses -> builder.contactPoints(addresses.split(",")));
         number("FOUNDING_NODES").ifPresent(builder::foundingNodes);
         setting("DATA").map(Path::of).ifPresent(builder::dataDirectory);
-        if (replaced) {
-            builder.removeAfter(Duration.ofMinutes(1));
-        }
+        setting("EPHEMERAL").map(Boolean::parseBoolean).ifPresent(builder::ephemeral);
         return builder;
     }
 

@@ -78,7 +78,7 @@ class ServiceMainTest {
         settings.put("NOTES_NODE_PORT", String.valueOf(nodePorts.port(instance)));
         settings.put("NOTES_HTTP_PORT", String.valueOf(httpPorts.port(instance)));
         settings.put("NOTES_CONTACT_POINTS", nodePorts.address(0));
-        settings.put("NOTES_REPLACED", "true");
+        settings.put("NOTES_EPHEMERAL", "true");
         Process process = command.start();
         processes.add(process);
         await().untilAsserted(() -> assertThat(log(instance)).contains("Ready at"));

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -65,14 +66,16 @@ final class EmbeddedNodeLauncher implements NodeLauncher {
                 .with(HostOptions.LANES, ports.lanes().size())
                 .with(HostOptions.LISTEN, options.get(NodeOptions.ADVERTISE)));
         SimulatedPlatform started = world.platformOf(process);
-        node = EmbeddedNode.create(config, new SimulatedNodeEnvironment(config, started, ports, listener));
+        node = EmbeddedNode.create(
+                config, new SimulatedNodeEnvironment(config, started, ports, listener, () -> node.isClosed()));
         platform = started;
         onCreated.accept(node.protocol());
         node.protocol().start();
         startListeners.forEach(Runnable::run);
     }
 
-    private record SimulatedNodeEnvironment(Config options, Platform platform, Ports ports, NodeListener host)
+    private record SimulatedNodeEnvironment(
+            Config options, Platform platform, Ports ports, NodeListener host, BooleanSupplier isClosed)
             implements NodeEnvironment {
         @Override
         public NodeResources open(
@@ -89,7 +92,7 @@ final class EmbeddedNodeLauncher implements NodeLauncher {
 
         @Override
         public boolean isPersistent(Config config) {
-            return true;
+            return config.get(NodeOptions.PERSISTENT);
         }
 
         @Override
@@ -99,12 +102,13 @@ final class EmbeddedNodeLauncher implements NodeLauncher {
 
         @Override
         public NodeListener listener(NodeListener own) {
-            return new SharedListener(own, host);
+            return new SharedListener(own, host, isClosed);
         }
     }
 
     /** Notifies the embedded node and its host. When the node has to stop, the host ends the whole process instead. */
-    private record SharedListener(NodeListener node, NodeListener host) implements NodeListener {
+    private record SharedListener(NodeListener node, NodeListener host, BooleanSupplier isClosed)
+            implements NodeListener {
         @Override
         public void onReady(ClusterState state) {
             host.onReady(state);
@@ -135,7 +139,8 @@ final class EmbeddedNodeLauncher implements NodeLauncher {
 
         @Override
         public void onLeftCluster(String reason) {
-            host.onLeftCluster(reason);
+            // A node that leaves within close() completes that call first.
+            (isClosed.getAsBoolean() ? node : host).onLeftCluster(reason);
         }
 
         @Override

@@ -1,0 +1,137 @@
+# Runs three instances of a Spring Boot application as ephemeral Whorl nodes. The data is gone when all pods are.
+# See docs/operating/kubernetes.md for the reasons behind these settings.
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop-nodes
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true # the nodes must find each other before their pods are ready
+  selector:
+    app: shop
+  ports:
+    - name: whorl
+      port: 7701
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop
+spec:
+  selector:
+    app: shop
+  ports:
+    - name: http
+      port: 80
+      targetPort: http
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: shop
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app: shop
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: shop
+spec:
+  replicas: 3
+  strategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxSurge: 1
+      maxUnavailable: 0
+  selector:
+    matchLabels:
+      app: shop
+  template:
+    metadata:
+      labels:
+        app: shop
+    spec:
+      terminationGracePeriodSeconds: 40
+      securityContext:
+        fsGroup: 1000
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app: shop
+      containers:
+        - name: shop
+          image: shop:1
+          ports:
+            - name: http
+              containerPort: 8080
+            - name: whorl
+              containerPort: 7701
+          env:
+            - name: POD_IP
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIP
+            - name: MALLOC_ARENA_MAX # keeps glibc from holding freed memory for each thread
+              value: "2"
+            - name: WHORL_CLUSTERNAME
+              value: shop
+            - name: WHORL_LISTEN
+              value: 0.0.0.0:7701
+            - name: WHORL_ADVERTISE
+              value: $(POD_IP):7701
+            - name: WHORL_CONTACTPOINTS
+              value: shop-nodes:7701
+            - name: WHORL_FOUNDINGNODES
+              value: "3"
+            - name: WHORL_EPHEMERAL
+              value: "true"
+            - name: WHORL_DATADIRECTORY
+              value: /data/whorl
+            - name: WHORL_SESSION_ENABLED
+              value: "true"
+            - name: MANAGEMENT_SERVER_PORT # the actuator can decommission the node, so keep it off the public port
+              value: "8081"
+            - name: MANAGEMENT_SERVER_ADDRESS
+              value: 127.0.0.1
+            - name: MANAGEMENT_ENDPOINT_HEALTH_PROBES_ADDADDITIONALPATHS # serves /livez and /readyz on the public port
+              value: "true"
+          resources:
+            requests:
+              cpu: 500m
+              memory: 1Gi
+            limits:
+              memory: 1Gi
+          startupProbe: # at startup, the application waits for its share of the data
+            httpGet:
+              path: /livez
+              port: http
+            periodSeconds: 5
+            failureThreshold: 180
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: http
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: http
+            periodSeconds: 2
+            failureThreshold: 2
+          lifecycle:
+            preStop: # waits until the service has stopped routing requests to this pod
+              sleep:
+                seconds: 5
+          volumeMounts:
+            - name: data
+              mountPath: /data
+      volumes:
+        - name: data
+          emptyDir: {}
