@@ -8,6 +8,8 @@ import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Failure;
 import io.whorl.core.message.PeerRequest;
+import io.whorl.core.message.ProbeMessage.LaneProbe;
+import io.whorl.core.message.ProbeMessage.LaneProbeResponse;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.Urgency;
@@ -16,7 +18,6 @@ import io.whorl.core.meter.DrainRate;
 import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.runtime.GuardedLane;
-import io.whorl.core.runtime.LaneProbes;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.runtime.Outbox;
 import io.whorl.core.spi.Lane;
@@ -134,8 +135,8 @@ public final class Inbox<Q extends InboxRequest<?>> {
                 }
                 requests++;
                 requestBytes += bytes;
-                if (LaneProbes.isProbe(delivery.message()) && isWorkingThroughBacklog()) {
-                    respond(delivery, LaneProbes.LANE_IS_BUSY);
+                if (delivery.message() instanceof LaneProbe && isWorkingThroughBacklog()) {
+                    respond(delivery, LaneProbeResponse.BUSY);
                 }
             }
             deliveries[count++] = delivery;

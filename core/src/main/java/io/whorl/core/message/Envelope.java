@@ -33,4 +33,8 @@ public record Envelope(long toIncarnation, long epoch, long asOf, long instant, 
     public Envelope withInstant(long other) {
         return new Envelope(toIncarnation, epoch, asOf, other, message);
     }
+
+    public Envelope withMessage(Message other) {
+        return new Envelope(toIncarnation, epoch, asOf, instant, other);
+    }
 }

@@ -16,6 +16,7 @@ public sealed interface PeerRequest extends Message
                 CrossZoneMessage.CrossZoneReplicate,
                 OrderMessage.Claim,
                 OrderMessage.SubtotalClaim,
+                ProbeMessage.LaneProbe,
                 RepairMessage.Push,
                 StoreHint,
                 HintMessage.HandoffRequest,

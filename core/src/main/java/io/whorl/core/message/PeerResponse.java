@@ -14,6 +14,7 @@ public sealed interface PeerResponse extends Message
                 CrossZoneMessage.DirectAcknowledge,
                 OrderMessage.ClaimResponse,
                 OrderMessage.SubtotalGrant,
+                ProbeMessage.LaneProbeResponse,
                 HintMessage.HandoffResponse,
                 RepairMessage.SummaryResponse,
                 RepairMessage.PushResponse,

@@ -17,6 +17,7 @@ public sealed interface ReplicaMessage extends Message
                 ReplicaMessage.ReplicaResponse,
                 CrossZoneMessage,
                 OrderMessage,
+                ProbeMessage,
                 HintMessage,
                 FollowMessage,
                 IndexMessage,

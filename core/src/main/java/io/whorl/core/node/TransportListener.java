@@ -15,6 +15,8 @@ import io.whorl.core.message.Envelope;
 import io.whorl.core.message.IndexMessage;
 import io.whorl.core.message.LivenessMessage;
 import io.whorl.core.message.MoveMessage;
+import io.whorl.core.message.ProbeMessage.LaneProbe;
+import io.whorl.core.message.ProbeMessage.LaneProbeResponse;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
@@ -29,6 +31,7 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.ConnectionTable;
 import io.whorl.core.runtime.LaneProbes;
+import io.whorl.core.runtime.LegacyProbes;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.runtime.Outbox;
 import io.whorl.core.shard.Shard;
@@ -324,13 +327,10 @@ final class TransportListener implements Transport.Sink {
         if (envelope.message() instanceof IndexMessage.ScanIndex scan) {
             batch.addToEachLane(envelope, scan);
         } else if (envelope.message() instanceof ReplicaMessage message) {
-            VacancyNotice notice = LaneProbes.vacanciesIn(message, envelope.epoch());
-            if (notice != null) {
-                shards.all()
-                        .forEach(shard ->
-                                shard.afterCommit(() -> shard.vacancies.onNotice(from, fromIncarnation, notice)));
-            }
-            if (outbox.probes().onReceived(from, message, now)) {
+            if (LaneProbes.isProbe(message)) {
+                dispatchProbe(from, fromIncarnation, envelope.withMessage(LegacyProbes.decode(message)), batch, now);
+            } else {
+                outbox.probes().onReceived(from, message, now);
                 batch.add(envelope, message.replica().partition());
             }
         } else if (envelope.message() instanceof RegisterMessage message) {
@@ -343,6 +343,21 @@ final class TransportListener implements Transport.Sink {
         }
         if (carriesState) {
             checkEpoch(from, envelope);
+        }
+    }
+
+    private void dispatchProbe(NodeId from, long incarnation, Envelope envelope, DeliveryBatch batch, long now) {
+        if (envelope.message() instanceof LaneProbeResponse response) {
+            outbox.probes().onResponse(from, response, now);
+        } else if (envelope.message() instanceof LaneProbe probe) {
+            if (!probe.vacancies().isEmpty()) {
+                VacancyNotice notice = new VacancyNotice(probe.request(), envelope.epoch(), probe.vacancies());
+                for (Shard shard : shards.all()) {
+                    shard.afterCommit(() -> shard.vacancies.onNotice(from, incarnation, notice));
+                }
+            }
+            outbox.probes().onProbe(from, probe);
+            batch.add(envelope, probe.partition());
         }
     }
 

@@ -56,8 +56,11 @@ public final class ClusterLevel {
     /** Adds the gets that renew and release reservations. Members that support it accept them at any cluster level. */
     public static final int RESERVATIONS = WRITE_ORDER;
 
+    /** Adds the messages of probes. Nodes that support this level use them whatever the cluster's level is. */
+    public static final int LANE_PROBES = 10;
+
     /** The highest level that this version supports. */
-    public static final int LATEST = WRITE_ORDER;
+    public static final int LATEST = LANE_PROBES;
 
     /**
      * A cluster is bootstrapped at this level if all its initial members support it. The first transaction or local write may

@@ -1,41 +1,21 @@
 package io.whorl.core.runtime;
 
 import io.whorl.core.coordinate.PeerNetwork;
-import io.whorl.core.feature.order.Vacancies.VacancyNotice;
 import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Message;
+import io.whorl.core.message.ProbeMessage;
+import io.whorl.core.message.ProbeMessage.LaneProbe;
+import io.whorl.core.message.ProbeMessage.LaneProbeResponse;
 import io.whorl.core.message.RegisterMessage;
-import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.Urgency;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.SendResult;
-import java.util.Arrays;
 import java.util.BitSet;
 
-/**
- * Connects a node's {@link PeerMonitor} to its messages. A probe is a read of a bucket that cannot exist. Every release
- * rejects that on the lane of its partition, without reading the disk. The key of such a read can carry a notice for
- * {@link Demotions}, or a {@link VacancyNotice}. Thread-safe.
- */
+/** Connects a node's {@link PeerMonitor} and its {@link Demotions} to its messages. Thread-safe. */
 public final class LaneProbes implements PeerMonitor.PeerProber {
-
-    private static final long NO_BUCKET = Long.MAX_VALUE;
-    private static final byte[] PLAIN = {0};
-    private static final byte[] RECEIVER_IS_SLOW = {1};
-    private static final byte[] SENDER_IS_DEMOTED = {2};
-
-    /** Followed by one bit for each partition. */
-    private static final byte SENDER_HAS_VACANCIES = 3;
-
-    /** A lane drops a request that has waited for longer than its timeout. */
-    private static final long TIMEOUT_NANOS = 10_000_000_000L;
-
-    /** Tells a peer that its probe is queued for a lane that makes progress. It is not the probe's answer. */
-    public static final ReplicaMessage LANE_IS_BUSY =
-            new ReplicaMessage.RequestRejected(0, new ReplicaId(NO_BUCKET, 0), RejectionReason.OVERLOADED, "");
 
     private final NodeContext context;
     private final PeerNetwork network;
@@ -49,36 +29,21 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
         this.liveness = liveness;
         Lane lane = new GuardedLane(context.ports().cluster(), context::runGuarded);
         this.monitor = new PeerMonitor(lane, this);
-        this.demotions =
-                new Demotions(context, network, lane, peer -> send(peer, nextRequestNumber(), 0, SENDER_IS_DEMOTED));
+        this.demotions = new Demotions(
+                context,
+                network,
+                lane,
+                peer -> send(peer, new LaneProbe(nextRequestNumber(), 0, false, true, new BitSet())));
     }
 
-    /** Returns true for a probe and for its response. */
+    /** Returns true for a probe and for its response, also in the form of {@link LegacyProbes}. */
     public static boolean isProbe(Message message) {
-        return (message instanceof ReplicaMessage.Read read && read.replica().bucket() == NO_BUCKET)
+        return message instanceof LaneProbe
+                || message instanceof LaneProbeResponse
+                || (message instanceof ReplicaMessage.Read read
+                        && read.replica().bucket() == ProbeMessage.NO_BUCKET)
                 || (message instanceof ReplicaMessage.RequestRejected rejection
-                        && rejection.replica().bucket() == NO_BUCKET);
-    }
-
-    /** Returns the notice that a message of the given epoch carries, or null. */
-    public static VacancyNotice vacanciesIn(Message message, long epoch) {
-        if (message instanceof ReplicaMessage.Read read
-                && isProbe(read)
-                && read.key().length > 1
-                && read.key()[0] == SENDER_HAS_VACANCIES) {
-            return new VacancyNotice(
-                    read.request(), epoch, BitSet.valueOf(Arrays.copyOfRange(read.key(), 1, read.key().length)));
-        }
-        return null;
-    }
-
-    /** Returns a probe that carries a {@link VacancyNotice}. */
-    public Message withVacancies(BitSet partitions) {
-        byte[] bits = partitions.toByteArray();
-        byte[] notice = new byte[1 + bits.length];
-        notice[0] = SENDER_HAS_VACANCIES;
-        System.arraycopy(bits, 0, notice, 1, bits.length);
-        return probe(nextRequestNumber(), 0, notice);
+                        && rejection.replica().bucket() == ProbeMessage.NO_BUCKET);
     }
 
     /** Sets the task that runs on the cluster lane whenever this node has announced its demotion. */
@@ -97,7 +62,7 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
     /** Has the monitor watch a message that is about to be sent, if a caller waits for its response. */
     void onSending(NodeId to, Message message) {
         long number = message.request();
-        if (number == 0 || message.urgency() != Urgency.CALLER || isProbe(message)) {
+        if (number == 0 || message.urgency() != Urgency.CALLER || message instanceof LaneProbe) {
             return;
         }
         // The frequent messages are tested by class, because instanceof with an interface is slow before JDK 23.
@@ -119,30 +84,27 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
         }
     }
 
-    /** Reports a message from a peer's lane to the monitor. Returns false if the message concerns only the monitor. */
-    public boolean onReceived(NodeId from, Message message, long now) {
-        boolean isResponse = message.urgency() == Urgency.RESPONSE;
-        if (isResponse) {
+    /** Reports a message from a peer's lane to the monitor. */
+    public void onReceived(NodeId from, Message message, long now) {
+        if (message.urgency() == Urgency.RESPONSE) {
             monitor.onResponse(from, message.request(), now);
         }
-        if (isProbe(message)) {
-            if (message instanceof ReplicaMessage.Read probe) {
-                onNotice(from, probe.key());
-            } else if (message.equals(LANE_IS_BUSY)) {
-                monitor.onActivity(from);
-            }
-            // A probe comes from the peer's monitor, which also runs while the peer's lanes hang.
-            return !isResponse;
-        }
         monitor.onActivity(from);
-        return true;
     }
 
-    private void onNotice(NodeId from, byte[] notice) {
-        if (Arrays.equals(notice, RECEIVER_IS_SLOW)) {
+    /** A probe shows no activity. It comes from the peer's monitor, which also runs while the peer's lanes hang. */
+    public void onProbe(NodeId from, LaneProbe probe) {
+        if (probe.receiverIsSlow()) {
             demotions.onFoundSlowBy(from);
-        } else if (Arrays.equals(notice, SENDER_IS_DEMOTED)) {
+        } else if (probe.senderIsDemoted()) {
             demotions.onAnnounced(from);
+        }
+    }
+
+    public void onResponse(NodeId from, LaneProbeResponse response, long now) {
+        monitor.onResponse(from, response.request(), now);
+        if (response.busy()) {
+            monitor.onActivity(from);
         }
     }
 
@@ -153,16 +115,11 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
 
     @Override
     public boolean sendProbe(NodeId peer, long number, int partition) {
-        return send(peer, number, partition, monitor.isSlow(peer) ? RECEIVER_IS_SLOW : PLAIN);
+        return send(peer, new LaneProbe(number, partition, monitor.isSlow(peer), false, new BitSet()));
     }
 
-    private boolean send(NodeId peer, long number, int partition, byte[] notice) {
-        return network.send(peer, context.epoch(), probe(number, partition, notice)) != SendResult.UNREACHABLE;
-    }
-
-    private static Message probe(long number, int partition, byte[] notice) {
-        return new ReplicaMessage.Read(
-                number, new ReplicaId(NO_BUCKET, partition), 0, notice, false, false, TIMEOUT_NANOS);
+    private boolean send(NodeId peer, LaneProbe probe) {
+        return network.send(peer, context.epoch(), probe) != SendResult.UNREACHABLE;
     }
 
     @Override

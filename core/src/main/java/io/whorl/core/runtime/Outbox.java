@@ -7,8 +7,12 @@ import io.whorl.core.coordinate.PeerNetwork;
 import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
+import io.whorl.core.message.ProbeMessage;
+import io.whorl.core.message.ProbeMessage.LaneProbe;
+import io.whorl.core.message.ProbeMessage.LaneProbeResponse;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.spi.Transport.SendResult;
@@ -237,7 +241,14 @@ public final class Outbox implements PeerNetwork {
         Optional<Transport> transport = context.ports().transport();
         return context.hasEnded() || transport.isEmpty()
                 ? SendResult.UNREACHABLE
-                : transport.get().send(to, new Envelope(incarnation, epoch, asOf, instant, message));
+                : transport.get().send(to, new Envelope(incarnation, epoch, asOf, instant, inFormFor(to, message)));
+    }
+
+    private Message inFormFor(NodeId peer, Message message) {
+        boolean isProbe = message instanceof LaneProbe || message instanceof LaneProbeResponse;
+        return isProbe && !supportsLevel(peer, ClusterLevel.LANE_PROBES)
+                ? LegacyProbes.encode((ProbeMessage) message)
+                : message;
     }
 
     @Override

@@ -19,6 +19,8 @@ import io.whorl.core.message.IndexMessage;
 import io.whorl.core.message.OrderMessage.Claim;
 import io.whorl.core.message.OrderMessage.SubtotalClaim;
 import io.whorl.core.message.PeerRequest;
+import io.whorl.core.message.ProbeMessage.LaneProbe;
+import io.whorl.core.message.ProbeMessage.LaneProbeResponse;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
@@ -79,7 +81,9 @@ public final class ReplicaService {
 
     /** @param delivery a delivery whose epoch is not newer than the lane's */
     void serve(Delivery delivery, PeerRequest request) {
-        if (request instanceof ScanMessage.ScanKeys || request instanceof IndexMessage.ScanIndex) {
+        if (request instanceof ScanMessage.ScanKeys
+                || request instanceof IndexMessage.ScanIndex
+                || request instanceof LaneProbe) {
             serveRead(delivery, request);
         } else if (request instanceof ReplicaMessage.ReplicateAll || request instanceof CrossZoneReplicate) {
             replicate(delivery, request);
@@ -110,7 +114,7 @@ public final class ReplicaService {
         return forwards.isCoordinating();
     }
 
-    /** Serves a read or a scan, once the preceding writes are stored. */
+    /** Serves a read, a scan or a probe, once the preceding writes are stored. */
     void serveRead(Delivery delivery, PeerRequest request) {
         if (shard.commits().tryBeginRead()) {
             readOrScan(delivery, request);
@@ -125,6 +129,8 @@ public final class ReplicaService {
         }
         if (request instanceof ReplicaMessage.Read read) {
             read(delivery, read);
+        } else if (request instanceof LaneProbe probe) {
+            answer(delivery, probe);
         } else if (request instanceof IndexMessage.ScanIndex scan) {
             queries.runForPeer(delivery, scan, () -> scanIndex(delivery, scan));
         } else {
@@ -157,6 +163,14 @@ public final class ReplicaService {
         }
         if (response.rejects(RejectionReason.IN_DOUBT)) {
             onQuarantine.run();
+        }
+    }
+
+    private void answer(Delivery delivery, LaneProbe probe) {
+        if (access.isStale(delivery, probe)) {
+            access.rejectStale(delivery, probe);
+        } else {
+            shard.respond(delivery, new LaneProbeResponse(probe.request(), probe.partition(), false));
         }
     }
 

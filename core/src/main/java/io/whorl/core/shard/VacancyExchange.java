@@ -4,6 +4,7 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.feature.order.CoordinatorRoles;
 import io.whorl.core.feature.order.Vacancies.VacancyNotice;
 import io.whorl.core.message.Message;
+import io.whorl.core.message.ProbeMessage.LaneProbe;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.Outbox;
 import java.util.Collection;
@@ -42,7 +43,8 @@ public final class VacancyExchange {
         if (shard.state() == null || shard.state().buckets().isEmpty()) {
             return;
         }
-        Message notice = outbox.probes().withVacancies(roles.declareVacancies(lanePartitions));
+        Message notice =
+                new LaneProbe(outbox.nextRequestNumber(), 0, false, false, roles.declareVacancies(lanePartitions));
         for (NodeId peer : peers) {
             if (shard.state().member(peer).isPresent() && shard.peers().supportsWriteOrder(peer)) {
                 shard.send(peer, notice);

@@ -37,7 +37,9 @@ class RequestLevelsTest {
                     CrossZoneMessage.CrossZoneForward.class,
                     CrossZoneMessage.CrossZoneReplicate.class),
             ClusterLevel.WRITE_ORDER,
-            List.of(OrderMessage.Claim.class, OrderMessage.SubtotalClaim.class));
+            List.of(OrderMessage.Claim.class, OrderMessage.SubtotalClaim.class),
+            ClusterLevel.LANE_PROBES,
+            List.of(ProbeMessage.LaneProbe.class));
 
     @Test
     void every_request_to_a_replica_belongs_to_a_cluster_level() {

@@ -94,7 +94,8 @@ class MonitoringCommandsTest {
                 .createBucket("photos", BucketOptions.builder().replicas(1).build());
         var photos = cluster.node(0).bucket("photos", Codec.utf8(), Codec.bytes());
         IntStream.range(0, 1_000).forEach(key -> photos.put("photo-" + key, new byte[64 << 10]));
-        assertThat(whorl.out("status")).contains("cluster level 8; highest supported level: 9\n", "repair: 256 MB/s\n");
+        assertThat(whorl.out("status"))
+                .contains("cluster level 8; highest supported level: 10\n", "repair: 256 MB/s\n");
         assertThat(whorl.run("bandwidth", "fast").err()).contains("'fast' is not a bandwidth; expected a size per");
 
         assertThat(whorl.out("bandwidth", "1m")).isEqualTo("moves and repair are limited to 1 MB/s per node\n");
@@ -108,7 +109,7 @@ class MonitoringCommandsTest {
                 .hasSize(3)
                 .allMatch(
                         line -> line.contains(
-                                "\"moveBandwidth\":1048576,\"clusterLevel\":8,\"supportedLevel\":9,\"membershipProblems\":[],\"progress\":{"));
+                                "\"moveBandwidth\":1048576,\"clusterLevel\":8,\"supportedLevel\":10,\"membershipProblems\":[],\"progress\":{"));
         Printed waiting = runUntilReported("{\"progress\":{\"slotsLeft\":", "wait", "--timeout", "500ms", "--json");
         assertThat(waiting.out()).isEmpty();
 

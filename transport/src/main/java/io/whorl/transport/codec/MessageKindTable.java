@@ -17,6 +17,7 @@ final class MessageKindTable {
                     BatchMessageCodec.KINDS,
                     CrossZoneMessageCodec.KINDS,
                     OrderMessageCodec.KINDS,
+                    ProbeMessageCodec.KINDS,
                     IndexMessageCodec.KINDS,
                     FollowMessageCodec.KINDS,
                     HintMessageCodec.KINDS,

@@ -31,6 +31,8 @@ import io.whorl.core.message.LivenessMessage.LivenessUpdate;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.OrderMessage;
+import io.whorl.core.message.ProbeMessage.LaneProbe;
+import io.whorl.core.message.ProbeMessage.LaneProbeResponse;
 import io.whorl.core.message.RecoveryMessage;
 import io.whorl.core.message.RecoveryMessage.ProposeRecovery;
 import io.whorl.core.message.RecoveryMessage.RecoveryAgreed;
@@ -55,6 +57,7 @@ import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.ring.ReplicaId;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -72,6 +75,8 @@ public final class MessageGenerator extends ValueGenerator {
             () -> forwardDone(replica()),
             () -> new CrossZoneMessage.CrossZoneForward(forward(), flag() ? null : zoneRead(), flag()),
             () -> new OrderMessage.SubtotalClaim(number(), replica(), number(), bytes(), number(), number() % 2 == 0),
+            () -> new LaneProbe(number(), replica().partition(), flag(), flag(), BitSet.valueOf(bytes())),
+            () -> new LaneProbeResponse(number(), replica().partition(), flag()),
             () -> new OrderMessage.SubtotalGrant(number(), replica(), dots()),
             () -> new OrderMessage.Claim(number(), replica(), number(), number(), flag()),
             () -> new OrderMessage.ClaimResponse(number(), replica(), flag(), flag(), dots()),

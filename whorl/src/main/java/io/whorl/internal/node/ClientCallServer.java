@@ -165,7 +165,7 @@ final class ClientCallServer {
                 observeTimestamp.accept(call.newestTimestamp());
             }
             DataCall<R> permitted = gate.restrict(incoming.client.names(), call, bucket.map(BucketDefinition::name));
-            DataCall<R> translated = incoming.client.level() >= ClusterLevel.LATEST
+            DataCall<R> translated = incoming.client.level() >= ClusterLevel.WRITE_ORDER
                     ? permitted
                     : translate(
                             permitted,

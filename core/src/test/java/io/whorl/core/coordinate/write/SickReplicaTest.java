@@ -11,6 +11,7 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.liveness.SickPeer;
 import io.whorl.core.message.Mutation;
 import io.whorl.core.message.OrderMessage;
+import io.whorl.core.message.ProbeMessage.LaneProbe;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.runtime.LaneProbes;
@@ -37,7 +38,8 @@ class SickReplicaTest extends KeyRaceFixture {
         readOnHealthyNodes();
 
         assertThat(world.sent)
-                .filteredOn(message -> message.is(ReplicaMessage.Read.class) && message.to() == first)
+                .filteredOn(message ->
+                        (message.is(ReplicaMessage.Read.class) || message.is(LaneProbe.class)) && message.to() == first)
                 .isNotEmpty()
                 .allMatch(message -> LaneProbes.isProbe(message.envelope().message()));
     }
@@ -104,9 +106,8 @@ class SickReplicaTest extends KeyRaceFixture {
     }
 
     private static boolean declaresVacancies(SentMessage message) {
-        return LaneProbes.isProbe(message.envelope().message())
-                && message.envelope().message() instanceof ReplicaMessage.Read probe
-                && probe.key().length > 1;
+        return message.envelope().message() instanceof LaneProbe probe
+                && !probe.vacancies().isEmpty();
     }
 
     @Test
@@ -168,8 +169,7 @@ class SickReplicaTest extends KeyRaceFixture {
         keepWriting(millis);
         return world.sent.stream()
                 .filter(message -> message.from() == first && declaresVacancies(message))
-                .map(message ->
-                        LaneProbes.vacanciesIn(message.envelope().message(), 0).partitions())
+                .map(message -> ((LaneProbe) message.envelope().message()).vacancies())
                 .toList();
     }
 
