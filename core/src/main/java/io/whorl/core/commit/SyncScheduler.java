@@ -15,9 +15,6 @@ import java.util.function.Consumer;
  * within an interval.
  */
 public final class SyncScheduler {
-    /** Well below the time after which a register's writer takes a replica to be late. */
-    private static final long MAX_DEFERRAL_NANOS = 40_000_000L;
-
     private final Lane lane;
     private final StorageEngine storage;
     private final long interval;
@@ -28,11 +25,6 @@ public final class SyncScheduler {
     private boolean syncQueued;
     private boolean unsynced;
     private boolean scheduled;
-
-    /** The tasks that join the next sync, but do not cause it. */
-    private final List<SyncWaiter> deferred = new ArrayList<>();
-
-    private Lane.Timer deferralTimer;
 
     /** A replica, as the scheduler sees it. */
     public interface Participant {
@@ -106,31 +98,11 @@ public final class SyncScheduler {
         }
     }
 
-    /** Like {@link #afterSync}, but first waits briefly for a sync that other work causes. */
-    public void afterDeferredSync(Runnable task) {
-        if (deferred.isEmpty()) {
-            deferralTimer = lane.schedule(MAX_DEFERRAL_NANOS, () -> {
-                endDeferral();
-                startSync();
-            });
-        }
-        deferred.add(new SyncWaiter(task, lane.trace()));
-    }
-
-    private void endDeferral() {
-        waiting.addAll(deferred);
-        deferred.clear();
-    }
-
     private void startSync() {
         if (syncing || (waiting.isEmpty() && !unsynced)) {
             return;
         }
         syncing = true;
-        if (!deferred.isEmpty()) {
-            deferralTimer.cancel();
-            endDeferral();
-        }
         List<SyncWaiter> tasks = waiting;
         waiting = new ArrayList<>();
         List<Participant> replicas = dirty;

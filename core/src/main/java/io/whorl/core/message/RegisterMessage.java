@@ -43,8 +43,6 @@ public sealed interface RegisterMessage extends Message {
      * @param swept the highest version of a deleted tombstone that the requester knows of
      * @param key the register's key; in a listing, an empty key starts at the first register
      * @param record the record to store or delete, or a digest; otherwise null
-     * @param deferrable true if no caller waits for the response, so that it may wait for a sync that other work causes.
-     *     Older releases ignore it
      * @param newChange true if the writer has just made the record to store, and false if it copies one. Older releases ignore it
      */
     record RegisterReplicaRequest(
@@ -56,19 +54,14 @@ public sealed interface RegisterMessage extends Message {
             RegisterReplicaAction task,
             byte[] key,
             RegisterRecord record,
-            boolean deferrable,
+
             boolean newChange)
             implements RegisterMessage {
-        /** Returns this request as one for which no caller waits. */
-        public RegisterReplicaRequest asDeferrable() {
-            return new RegisterReplicaRequest(
-                    request, replica, changed, term, swept, task, key, record, true, newChange);
-        }
 
         /** Returns this request with another action and record. */
         public RegisterReplicaRequest with(RegisterReplicaAction otherTask, RegisterRecord otherRecord) {
             return new RegisterReplicaRequest(
-                    request, replica, changed, term, swept, otherTask, key, otherRecord, deferrable, newChange);
+                    request, replica, changed, term, swept, otherTask, key, otherRecord, newChange);
         }
 
         @Override
@@ -204,9 +197,6 @@ public sealed interface RegisterMessage extends Message {
             boolean sparesLock,
             long priority)
             implements RegisterMessage {
-        /** The priority of a swap that cleans up after a transaction, and for which no caller waits. */
-        public static final long CLEAN_UP = -1;
-
         /** Creates a request that may change a lock. */
         public RegisterWriterRequest(
                 long request,

@@ -328,36 +328,6 @@ public final class RegisterHost implements RegisterContext {
     }
 
     @Override
-    public void afterDeferredSync(Runnable task) {
-        shard.syncs().afterDeferredSync(task);
-    }
-
-    @Override
-    public Set<NodeId> surplusReplicas(ReplicaId id) {
-        RegisterSlots partition = slots.get(id);
-        PeerMonitor monitor = shard.peers().monitor();
-        if (!partition.areAllComplete() || !partition.incomingNodes().isEmpty() || distanceNanos(partition) > 0) {
-            return Collections.emptySet();
-        }
-        List<NodeId> nodes = new ArrayList<>(partition.completeNodes());
-        for (NodeId node : nodes) {
-            if (!isReachable(node)
-                    || shard.peers().fitness(node) != Fitness.FIT
-                    || monitor.isAvoided(node, id.partition())) {
-                return Collections.emptySet();
-            }
-        }
-        // Not a sort, because other threads change the latencies. This node's own is 0.
-        Set<NodeId> surplus = new LinkedHashSet<>(2);
-        while (2 * (nodes.size() - 1) > partition.slots().size()) {
-            NodeId slowest = Collections.max(nodes, Comparator.comparingLong(monitor::usualNanos));
-            nodes.remove(slowest);
-            surplus.add(slowest);
-        }
-        return surplus;
-    }
-
-    @Override
     public Optional<RegisterSlots> slots(ReplicaId id) {
         return Optional.ofNullable(slots.get(id));
     }

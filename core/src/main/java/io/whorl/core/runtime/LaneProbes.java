@@ -70,15 +70,12 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
             monitor.onRequest(to, number, write.replica().partition(), true);
         } else if (message instanceof ReplicaMessage.Read read) {
             monitor.onRequest(to, number, read.replica().partition(), true);
-        } else if (message instanceof RegisterMessage.RegisterReplicaRequest request) {
-            // A request that is meant to wait says nothing about the peer's health.
-            if (!request.deferrable()) {
-                monitor.onRequest(to, number, request.replica().partition(), true);
-            }
-        } else if (message instanceof RegisterMessage.RegisterWriterRequest request) {
-            if (request.priority() != RegisterMessage.RegisterWriterRequest.CLEAN_UP) {
-                monitor.onRequest(to, number, request.replica().partition(), false);
-            }
+        } else if (message instanceof RegisterMessage register) {
+            monitor.onRequest(
+                    to,
+                    number,
+                    register.replica().partition(),
+                    register instanceof RegisterMessage.RegisterReplicaRequest);
         } else if (message instanceof ReplicaMessage request) {
             monitor.onRequest(to, number, request.replica().partition(), false);
         }

@@ -14,8 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class SyncSchedulerTest {
     private static final long INTERVAL = 100;
@@ -85,19 +83,13 @@ class SyncSchedulerTest {
         assertThat(replica.durable).isEqualTo(second);
     }
 
-    @ParameterizedTest(name = "deferred: {0}")
-    @ValueSource(booleans = {false, true})
-    void a_waiter_that_arrives_during_a_sync_waits_for_the_next(boolean isDeferred) {
+    @Test
+    void a_waiter_that_arrives_during_a_sync_waits_for_the_next() {
         List<String> done = new ArrayList<>();
         storage.holdsSyncs = true;
         scheduler.afterSync(() -> done.add("first"));
         lane.run();
-        if (isDeferred) {
-            scheduler.afterDeferredSync(() -> done.add("second"));
-            lane.fire();
-        } else {
-            scheduler.afterSync(() -> done.add("second"));
-        }
+        scheduler.afterSync(() -> done.add("second"));
 
         finishSync();
         assertThat(done).containsExactly("first");

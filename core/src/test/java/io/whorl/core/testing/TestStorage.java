@@ -29,9 +29,6 @@ public final class TestStorage implements StorageEngine {
     private final List<SyncCallback> waiting = new ArrayList<>();
     private int durable;
 
-    /** The number of syncs that were requested. */
-    public int syncs;
-
     /** The number of scans that were started. */
     public int scans;
     /** The number of values that were read by gets and scans. */
@@ -235,7 +232,6 @@ public final class TestStorage implements StorageEngine {
     @Override
     public void sync(SyncCallback completion) {
         check();
-        syncs++;
         int upTo = batches.size();
         Runnable end = () -> {
             durable = Math.max(durable, upTo);

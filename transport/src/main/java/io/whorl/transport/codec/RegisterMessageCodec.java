@@ -110,7 +110,6 @@ final class RegisterMessageCodec {
                 .setChanged(m.changed())
                 .setSwept(m.swept())
                 .setTask(TASKS.encode(m.task()))
-                .setDeferrable(m.deferrable())
                 .setNewChange(m.newChange())
                 .setKey(FieldCodec.bytes(m.key()));
         if (!m.term().equals(Term.NONE)) {
@@ -191,7 +190,6 @@ final class RegisterMessageCodec {
                 TASKS.decode(m.getTask()),
                 m.getKey().toByteArray(),
                 m.hasRecord() ? record(m.getRecord()) : null,
-                m.getDeferrable(),
                 m.getNewChange());
     }
 

@@ -190,7 +190,6 @@ public final class MessageGenerator extends ValueGenerator {
                     oneOf(RegisterReplicaAction.values()),
                     bytes(),
                     registerRecord(),
-                    flag(),
                     flag()),
             () -> new RegisterReplicaResponse(
                     number(),

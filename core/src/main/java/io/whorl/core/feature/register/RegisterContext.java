@@ -11,10 +11,8 @@ import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.spi.StorageEngine;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The services that a shard offers to its registers: the time, timers, storage and messaging. Confined to the shard's
@@ -72,16 +70,6 @@ public interface RegisterContext {
 
     /** Runs the task on the lane once everything stored so far is durable. */
     void afterSync(Runnable task);
-
-    /** Like {@link #afterSync}, but first waits briefly for a sync that other work causes. */
-    default void afterDeferredSync(Runnable task) {
-        afterSync(task);
-    }
-
-    /** Returns the replica nodes that the fastest majority does not need; none unless all are near, healthy and complete. */
-    default Set<NodeId> surplusReplicas(ReplicaId id) {
-        return Collections.emptySet();
-    }
 
     /**
      * Returns the slots in the newest cluster state that the shard knows; empty if that state has no such registers.

@@ -63,7 +63,6 @@ public final class RegisterPoll implements RegisterRequestTable.ResponseListener
     private RegisterReplicaRequest digestRequest;
 
     private Set<NodeId> needingValue = Collections.emptySet();
-    private Set<NodeId> deferring = Collections.emptySet();
     private boolean isNewChange;
 
     /**
@@ -104,7 +103,6 @@ public final class RegisterPoll implements RegisterRequestTable.ResponseListener
                 task,
                 key,
                 record,
-                false,
                 isNewChange);
         if (task == RegisterReplicaAction.STORE_DIGEST) {
             digestRequest = request.with(task, RecordDigests.of(record));
@@ -117,20 +115,14 @@ public final class RegisterPoll implements RegisterRequestTable.ResponseListener
         }
     }
 
-    /** Lets these replicas wait for a later sync, unless the request has to be repeated. Call before {@link #begin}. */
-    public void allowToDefer(Set<NodeId> nodes) {
-        deferring = nodes;
-    }
-
     /** Marks the record as one that the writer has just made. Call before {@link #begin}. */
     public void markAsNewChange() {
         isNewChange = true;
     }
 
     private void send(NodeId replicaNode) {
-        RegisterReplicaRequest next =
-                digestRequest == null || needingValue.contains(replicaNode) ? request : digestRequest;
-        context.send(replicaNode, retries == 0 && deferring.contains(replicaNode) ? next.asDeferrable() : next);
+        context.send(
+                replicaNode, digestRequest == null || needingValue.contains(replicaNode) ? request : digestRequest);
     }
 
     /** Ends the poll. Further responses are ignored. */

@@ -7,7 +7,6 @@ import io.whorl.core.feature.transaction.TransactionContext.ReadMode;
 import io.whorl.core.feature.transaction.TransactionDecider.Decision;
 import io.whorl.core.feature.transaction.TransactionRecord.ExpectedRegister;
 import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -97,9 +96,7 @@ final class TransactionFinisher {
                 ? new ObservedVersion(
                         Math.max(current.version(), write.expected().version()), true)
                 : current;
-        // After an abort, the next attempt is about to need the register.
-        long priority = decision.isCommitted() ? RegisterWriterRequest.CLEAN_UP : 0;
-        context.swap(write.register(), expected, replacement.get(), priority, deadline, reply -> {
+        context.swap(write.register(), expected, replacement.get(), deadline, reply -> {
             if (reply.isApplied()) {
                 finished.accept(reply);
             } else if (reply.isOvertaken()) {
@@ -130,12 +127,6 @@ final class TransactionFinisher {
     }
 
     private void removeRecord(Runnable done) {
-        context.swap(
-                transaction,
-                decision.state(),
-                SwapContent.ABSENT,
-                RegisterWriterRequest.CLEAN_UP,
-                deadline,
-                reply -> done.run());
+        context.swap(transaction, decision.state(), SwapContent.ABSENT, deadline, reply -> done.run());
     }
 }

@@ -15,12 +15,9 @@ import io.whorl.core.message.RegisterMessage.RegisterWriterStatus;
 import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
-import io.whorl.core.ring.NodeId;
 import io.whorl.core.version.ByteKey;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -55,10 +52,6 @@ final class RegisterExecution implements WriterTask {
 
     private boolean changing;
     private boolean blocked;
-
-    /** True while all replicas may defer the sync of the change. */
-    private boolean isDeferred;
-
     private RegisterAge age = RegisterAge.UNKNOWN;
     private RegisterAttributes attributes = RegisterAttributes.NONE;
 
@@ -209,7 +202,7 @@ final class RegisterExecution implements WriterTask {
 
     private void commit(TermWriter.KnownVersion previous, RegisterRecord record, Runnable onCommitted) {
         long previousVersion = writer.lastChange(previous);
-        writer.storeChange(request.key(), record, chooseDeferringReplicas(), poll -> {
+        writer.storeChange(request.key(), record, poll -> {
             if (!poll.isMajority()) {
                 return false;
             }
@@ -219,29 +212,6 @@ final class RegisterExecution implements WriterTask {
             onCommitted.run();
             return true;
         });
-    }
-
-    /**
-     * A transaction makes seven or more changes, whose syncs are most of its cost. Its caller waits only for a majority, and not at
-     * all for the clean-up. The other stores can share the syncs of later steps.
-     */
-    private Set<NodeId> chooseDeferringReplicas() {
-        if (request.type() != RegisterOperationType.SWAP && request.type() != RegisterOperationType.SWAP_ABSENT) {
-            return Collections.emptySet();
-        }
-        Set<NodeId> surplus = context.surplusReplicas(request.replica());
-        isDeferred =
-                !surplus.isEmpty() && request.priority() == RegisterWriterRequest.CLEAN_UP && !writer.isAwaited(key);
-        return isDeferred ? writer.slots().replicaNodes() : surplus;
-    }
-
-    /** A replica syncs before it responds to a request that is not deferrable, even to one that stores nothing. */
-    @Override
-    public void hurry() {
-        if (isDeferred) {
-            isDeferred = false;
-            writer.poll(RegisterReplicaAction.STORE, request.key(), null, RegisterPoll::isMajority);
-        }
     }
 
     private void storeAgain(RegisterRecord newest) {

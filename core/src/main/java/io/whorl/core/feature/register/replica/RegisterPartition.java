@@ -208,7 +208,7 @@ final class RegisterPartition {
             context.respond(from, incarnation, response);
             return;
         }
-        replica.whenDurable(request.deferrable(), () -> context.respond(from, incarnation, response));
+        replica.whenDurable(() -> context.respond(from, incarnation, response));
     }
 
     /** Returns true if the requester does not know the last change of the slots. */

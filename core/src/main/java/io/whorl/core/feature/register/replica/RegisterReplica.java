@@ -151,25 +151,15 @@ final class RegisterReplica {
 
     /** Runs the task once all changes so far are on disk. */
     void whenDurable(Runnable task) {
-        whenDurable(false, task);
-    }
-
-    /** @param isDeferrable whether the task may wait for a sync that other work causes */
-    void whenDurable(boolean isDeferrable, Runnable task) {
         if (isDurable()) {
             task.run();
             return;
         }
         long changesToSync = changes;
-        Runnable onSynced = () -> {
+        context.afterSync(() -> {
             durableChanges = Math.max(durableChanges, changesToSync);
             task.run();
-        };
-        if (isDeferrable) {
-            context.afterDeferredSync(onSynced);
-        } else {
-            context.afterSync(onSynced);
-        }
+        });
     }
 
     /** Called with each change of the slots. */

@@ -13,7 +13,6 @@ import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
-import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.ByteKey;
 import java.util.ArrayDeque;
@@ -22,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -144,8 +142,6 @@ final class TermWriter {
         pendingTasks++;
         if (queue.size() == 1) {
             task.begin();
-        } else {
-            queue.element().hurry();
         }
     }
 
@@ -165,15 +161,9 @@ final class TermWriter {
         }
     }
 
-    /** Returns true if other work waits for the running task of a register. */
-    boolean isAwaited(ByteKey key) {
-        return onIdle != null || tasks.get(key).size() > 1;
-    }
-
     /** Runs the task after the last pending task is done, unless the term ends first. */
     void whenIdle(Runnable task) {
         onIdle = task;
-        tasks.values().forEach(queue -> queue.element().hurry());
     }
 
     /**
@@ -214,13 +204,11 @@ final class TermWriter {
      */
     void purge(ByteKey key, RegisterRecord tombstone) {
         onPurged(key, tombstone.version());
-        RegisterPoll forget = openPoll(
+        poll(
                 RegisterReplicaAction.FORGET,
                 key.bytes(),
                 tombstone,
                 poll -> poll.allResponded() || poll.retries() >= MAX_PURGE_RETRIES);
-        forget.allowToDefer(slots.replicaNodes());
-        forget.begin(id, term, purgedVersion, RegisterReplicaAction.FORGET, key.bytes(), tombstone);
     }
 
     private void onPurged(ByteKey key, long version) {
@@ -286,14 +274,9 @@ final class TermWriter {
         openPoll(task, key, record, isEnough).begin(id, term, purgedVersion, task, key, record);
     }
 
-    /**
-     * Stores a record that this writer has just made.
-     *
-     * @param deferring the replicas whose responses may wait for a later sync
-     */
-    void storeChange(byte[] key, RegisterRecord record, Set<NodeId> deferring, Predicate<RegisterPoll> isEnough) {
+    /** Stores a record that this writer has just made. */
+    void storeChange(byte[] key, RegisterRecord record, Predicate<RegisterPoll> isEnough) {
         RegisterPoll poll = openPoll(RegisterReplicaAction.STORE, key, record, isEnough);
-        poll.allowToDefer(deferring);
         poll.markAsNewChange();
         poll.begin(id, term, purgedVersion, RegisterReplicaAction.STORE, key, record);
     }

@@ -16,9 +16,6 @@ interface WriterTask {
     /** Called repeatedly while this task, or one before it, waits for replicas that cannot store or read. */
     default void onBlockedByStorage() {}
 
-    /** Called when other work begins to wait for this task. */
-    default void hurry() {}
-
     /** Called if the writer's term ends before the task is done. */
     void abandon();
 }

@@ -21,7 +21,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the promises of an acceptor, one request at a time. */
 class RegisterReplicaTest {
@@ -50,7 +49,7 @@ class RegisterReplicaTest {
 
     private static RegisterReplicaRequest request(
             RegisterReplicaAction action, Term term, long purgedVersion, byte[] key, RegisterRecord record) {
-        return new RegisterReplicaRequest(1, ID, EPOCH, term, purgedVersion, action, key, record, false, true);
+        return new RegisterReplicaRequest(1, ID, EPOCH, term, purgedVersion, action, key, record, true);
     }
 
     private RegisterReplicaStatus send(RegisterReplicaAction action, long round, RegisterRecord record) {
@@ -78,16 +77,15 @@ class RegisterReplicaTest {
         assertThat(replica.isDurable()).isTrue();
     }
 
-    @ParameterizedTest(name = "deferrable: {0}")
-    @ValueSource(booleans = {false, true})
-    void a_change_during_a_sync_waits_for_the_next_sync(boolean isDeferrable) {
+    @Test
+    void a_change_during_a_sync_waits_for_the_next_sync() {
         List<String> responses = new ArrayList<>();
         store(value(1, 1));
-        replica.whenDurable(isDeferrable, () -> responses.add("first"));
+        replica.whenDurable(() -> responses.add("first"));
         store(value(1, 2));
         context.syncs.remove().run();
 
-        replica.whenDurable(isDeferrable, () -> responses.add("second"));
+        replica.whenDurable(() -> responses.add("second"));
         assertThat(responses).containsExactly("first");
 
         context.syncs.remove().run();
