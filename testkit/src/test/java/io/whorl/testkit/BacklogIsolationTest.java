@@ -7,12 +7,14 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.OverloadedException;
 import io.whorl.core.meter.MemoryAccount;
+import io.whorl.testkit.simulation.world.Kernel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which calls fail while the backlog of another caller has used up a share of the heap. */
@@ -72,6 +74,39 @@ class BacklogIsolationTest {
             jobs.sleep(Duration.ofSeconds(5));
 
             assertThat(failures).containsNull().hasAtLeastOneElementOfType(OverloadedException.class);
+        });
+    }
+
+    @Test
+    void a_client_that_floods_a_full_node_can_still_make_blocking_calls() {
+        LockCluster.run(jobs -> {
+            Bucket<Integer, byte[]> files = files(jobs.newClient());
+            fillAllShares(jobs);
+            List<Runnable> calls = List.of(() -> files.put(-1, VALUE), () -> files.update(-2, old -> VALUE));
+
+            for (Runnable call : calls) {
+                CompletableFuture<Void> caller = jobs.world().spawn("caller", call::run);
+                while (!caller.isDone()) {
+                    IntStream.range(0, 300).forEach(key -> files.async().put(key, VALUE));
+                    jobs.sleep(Duration.ofMillis(10));
+                }
+            }
+
+            assertThat(files.getAll(List.of(-1, -2))).hasSize(2);
+        });
+    }
+
+    @Test
+    @Tag("slow")
+    void a_blocking_call_passes_a_queue_that_would_outlast_its_timeout() {
+        LockCluster.run(jobs -> {
+            Bucket<Integer, byte[]> files = files(jobs.newClient());
+            files.put(0, new byte[1]);
+            jobs.cluster().network().conditions().clientCallNanos = Kernel.MILLI;
+            Bucket<Integer, byte[]> patient = files.timeout(Duration.ofMinutes(1));
+            IntStream.range(0, 10_000).forEach(i -> patient.async().get(0));
+
+            assertThat(files.timeout(Duration.ofSeconds(5)).get(0)).isPresent();
         });
     }
 

@@ -25,6 +25,9 @@ import java.util.function.Supplier;
  * would only delay every request. The queue then <i>sheds</i> asynchronous requests: it holds half as many as may be in
  * flight, and rejects those that have waited for longer than the target latency.
  *
+ * <p>A burst can take longer than a timeout. A blocking request that has waited for a quarter of its time therefore passes
+ * the asynchronous ones.
+ *
  * <p>A request whose remaining time is shorter than the current mean latency is not started, because it would complete
  * too late and delay other requests. It fails at its deadline. An overloaded node thus keeps its full throughput.
  *
@@ -33,6 +36,9 @@ import java.util.function.Supplier;
 public final class AdmissionQueue {
     /** The detector runs from this many requests in flight on, because a slow lane takes seconds to reach its limit. */
     private static final int MIN_WATCHED_REQUESTS = 128;
+
+    /** A blocking request keeps its place for its timeout divided by this number. A call may need several requests. */
+    private static final int OVERTAKING_DIVISOR = 4;
 
     private static final String SHED =
             "requests keep arriving faster than they complete, so only those that can start soon are accepted";
@@ -44,7 +50,8 @@ public final class AdmissionQueue {
     private final DeadlineWatcher deadlines;
     private final PlantedBugs bugs;
     private final OverloadDetector detector = new OverloadDetector();
-    private final Queue<QueuedRequest> queue = new ConcurrentLinkedQueue<>();
+    private final Queue<QueuedRequest> asyncQueue = new ConcurrentLinkedQueue<>();
+    private final Queue<QueuedRequest> blockingQueue = new ConcurrentLinkedQueue<>();
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicInteger asyncRequests = new AtomicInteger();
     private final AtomicLong asyncBytes = new AtomicLong();
@@ -96,7 +103,7 @@ public final class AdmissionQueue {
         }
         ExpiringTask task = ExpiringTask.of(deadline, start, () -> caller.onFailure(expired.get()));
         size.incrementAndGet();
-        queue.add(new QueuedRequest(bytes, lane.nanoTime(), caller, task));
+        queueOf(caller).add(new QueuedRequest(bytes, lane.nanoTime(), caller, task));
         deadlines.add(task);
         // All requests in flight may have completed since admission failed. The lane must also start watching the
         // deadline.
@@ -146,7 +153,7 @@ public final class AdmissionQueue {
         scheduled.set(false);
         long now = lane.nanoTime();
         long earliestCompletion = now + admission.concurrency().meanLatency();
-        for (QueuedRequest next = queue.peek(); next != null; next = queue.peek()) {
+        for (QueuedRequest next = peek(now); next != null; next = peek(now)) {
             if (next.task().isDone() || next.task().deadline() - earliestCompletion <= 0) {
                 remove(next);
                 detector.recordExpiry();
@@ -170,6 +177,22 @@ public final class AdmissionQueue {
         }
     }
 
+    private Queue<QueuedRequest> queueOf(Callback<?> caller) {
+        return caller.isAwaited() ? blockingQueue : asyncQueue;
+    }
+
+    /** Returns the request whose turn it is, or null. */
+    private QueuedRequest peek(long now) {
+        QueuedRequest blocking = blockingQueue.peek();
+        QueuedRequest async = asyncQueue.peek();
+        if (blocking == null || async == null) {
+            return blocking == null ? async : blocking;
+        }
+        long timeoutNanos = blocking.task().deadline() - blocking.queuedAt();
+        boolean overtakes = now - blocking.queuedAt() >= timeoutNanos / OVERTAKING_DIVISOR;
+        return overtakes || blocking.queuedAt() - async.queuedAt() < 0 ? blocking : async;
+    }
+
     private void shed(QueuedRequest entry) {
         detector.recordRejection();
         entry.task().claim();
@@ -177,7 +200,7 @@ public final class AdmissionQueue {
     }
 
     private void remove(QueuedRequest entry) {
-        queue.poll();
+        queueOf(entry.caller()).poll();
         size.decrementAndGet();
         if (!entry.caller().isAwaited()) {
             asyncRequests.decrementAndGet();

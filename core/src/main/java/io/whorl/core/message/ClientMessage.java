@@ -21,12 +21,14 @@ public sealed interface ClientMessage extends Message permits ClientMessage.Call
      * @param fingerprint the {@linkplain io.whorl.core.ring.BucketDefinition#fingerprint() fingerprint} of the bucket
      *     that the request concerns; 0 if there is none, or if the client does not send fingerprints
      * @param beginBy the instant of the member's deadline clock by which a change must begin; 0 for none
+     * @param blocking true if a thread of the client waits for the call. Older releases neither set nor read it
      */
-    record Call(long request, long timeoutNanos, byte[] body, long fingerprint, long beginBy) implements ClientMessage {
+    record Call(long request, long timeoutNanos, byte[] body, long fingerprint, long beginBy, boolean blocking)
+            implements ClientMessage {
 
         /** Creates a call that states only its timeout. */
         public Call(long request, long timeoutNanos, byte[] body, long fingerprint) {
-            this(request, timeoutNanos, body, fingerprint, 0);
+            this(request, timeoutNanos, body, fingerprint, 0, false);
         }
 
         /** Creates a call that concerns no particular bucket. */

@@ -190,7 +190,8 @@ final class TransportListener implements Transport.Sink {
                 call.timeoutNanos(),
                 call.body(),
                 call.fingerprint(),
-                pauses.beginBy(call.timeoutNanos()));
+                pauses.beginBy(call.timeoutNanos()),
+                call.blocking());
     }
 
     private Envelope withDeadline(Envelope write) {

@@ -25,6 +25,7 @@ final class ClientMessageCodec {
                 .setTimeoutNanos(m.timeoutNanos())
                 .setFingerprint(m.fingerprint())
                 .setBeginBy(m.beginBy())
+                .setBlocking(m.blocking())
                 .setBody(FieldCodec.bytes(m.body()));
     }
 
@@ -34,7 +35,12 @@ final class ClientMessageCodec {
 
     private static Call decode(Wire.Call m) {
         return new Call(
-                m.getRequest(), m.getTimeoutNanos(), m.getBody().toByteArray(), m.getFingerprint(), m.getBeginBy());
+                m.getRequest(),
+                m.getTimeoutNanos(),
+                m.getBody().toByteArray(),
+                m.getFingerprint(),
+                m.getBeginBy(),
+                m.getBlocking());
     }
 
     private static CallResponse decode(Wire.CallAnswer m) {

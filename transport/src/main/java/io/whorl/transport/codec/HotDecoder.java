@@ -188,6 +188,7 @@ public final class HotDecoder {
         long timeoutNanos = 0;
         long fingerprint = 0;
         long beginBy = 0;
+        boolean blocking = false;
         int bodyStart = 0;
         int bodyEnd = 0;
         int outerLimit = pushLimit();
@@ -201,6 +202,8 @@ public final class HotDecoder {
                 fingerprint = fixed64();
             } else if (tag == 5 * HotEncoder.FIELD + HotEncoder.FIXED64) {
                 beginBy = fixed64();
+            } else if (tag == 6 * HotEncoder.FIELD + HotEncoder.VARINT) {
+                blocking = varint() != 0;
             } else if (tag == bodyTag) {
                 int length = length();
                 bodyStart = position;
@@ -213,7 +216,7 @@ public final class HotDecoder {
         end = outerLimit;
         byte[] body = Arrays.copyOfRange(bytes, bodyStart, bodyEnd);
         return kind == HotEncoder.CALL
-                ? new ClientMessage.Call(request, timeoutNanos, body, fingerprint, beginBy)
+                ? new ClientMessage.Call(request, timeoutNanos, body, fingerprint, beginBy, blocking)
                 : new ClientMessage.CallResponse(request, body);
     }
 

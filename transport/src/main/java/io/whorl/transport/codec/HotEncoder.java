@@ -78,7 +78,8 @@ final class HotEncoder {
                     + varintSize(m.timeoutNanos())
                     + bytesSize(m.body())
                     + fixed64Size(m.fingerprint())
-                    + fixed64Size(m.beginBy());
+                    + fixed64Size(m.beginBy())
+                    + varintSize(m.blocking() ? 1 : 0);
         } else if (message instanceof CallResponse m) {
             return varintSize(m.request()) + bytesSize(m.body());
         } else if (message instanceof Summary m) {
@@ -273,6 +274,7 @@ final class HotEncoder {
         bytes(out, 3, m.body());
         fixed64(out, 4, m.fingerprint());
         fixed64(out, 5, m.beginBy());
+        varint(out, 6, m.blocking() ? 1 : 0);
     }
 
     private static void callAnswer(ByteWriter out, CallResponse m) {

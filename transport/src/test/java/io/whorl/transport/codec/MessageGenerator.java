@@ -295,7 +295,7 @@ public final class MessageGenerator extends ValueGenerator {
             () -> new RetirementMessage.IncarnationsResponse(number(), upTo(50), incarnations()),
             () -> new RetirementMessage.FreezeReportRequest(number(), positive(), incarnations()),
             () -> new RetirementMessage.FreezeReport(number(), positive(), number(), flag(), seen()),
-            () -> new ClientMessage.Call(number(), positive(), bytes(), number(), number()),
+            () -> new ClientMessage.Call(number(), positive(), bytes(), number(), number(), flag()),
             () -> new ClientMessage.CallResponse(number(), bytes()),
             () -> new DataReportRequest(number()),
             () -> new DataReport(number(), flag(), upTo(50), upTo(50), keyCounts(), damage()),

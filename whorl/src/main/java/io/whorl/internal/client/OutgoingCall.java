@@ -195,7 +195,12 @@ final class OutgoingCall<R> {
         boolean sent = connections.send(
                         member,
                         new ClientMessage.Call(
-                                number, remaining - remaining / RESPONSE_MARGIN_DIVISOR, body, fingerprint, beginBy))
+                                number,
+                                remaining - remaining / RESPONSE_MARGIN_DIVISOR,
+                                body,
+                                fingerprint,
+                                beginBy,
+                                callback.isAwaited()))
                 == SendResult.SENT;
         wasSent |= sent;
         return sent;

@@ -334,5 +334,10 @@ final class RemoteGateway implements Gateway {
             }
             caller.onFailure(failure);
         }
+
+        @Override
+        public boolean isAwaited() {
+            return caller.isAwaited();
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.whorl.internal.client;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.liveness.PeerMonitor;
 import io.whorl.core.message.Callback;
@@ -93,7 +94,12 @@ final class ReplicaRead {
         ReadCall read = new ReadCall(
                 quorumRead.bucket(), quorumRead.key(), quorumRead.options(), withoutValues, choice.replicaOnly());
         return new ClientMessage.Call(
-                number, read.options().timeoutNanos(), connections.format().encode(read), bucket.fingerprint());
+                number,
+                read.options().timeoutNanos(),
+                connections.format().encode(read),
+                bucket.fingerprint(),
+                DeadlineClock.NONE,
+                callback.isAwaited());
     }
 
     private boolean send(NodeId node, ClientMessage.Call call) {

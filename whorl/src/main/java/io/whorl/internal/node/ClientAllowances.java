@@ -6,15 +6,20 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Decides which calls of a client may wait in a full queue, as the blocking calls of the node's own application do. A member
- * does not know whether a thread waits for a call, so each client gets an allowance. The backlog of another caller then does
- * not fail a client that has few calls in flight. Thread-safe.
+ * has to hold such calls in its own heap, so each client gets an allowance. The backlog of another caller then does not fail a
+ * client that has few calls in flight. Thread-safe.
  */
 final class ClientAllowances {
     private static final long MAX_BYTES = 4 << 20;
-    private static final int MAX_CALLS = 64;
+
+    private final int maxCalls;
 
     /** Has no entry for an idle client. */
     private final Map<ClientSession, Long> bytesInFlight = new ConcurrentHashMap<>();
+
+    ClientAllowances(int maxCalls) {
+        this.maxCalls = maxCalls;
+    }
 
     /** Counts a call until it is {@linkplain #remove removed}. Returns true if the client's earlier calls leave room for it. */
     boolean add(ClientSession client, int callBytes) {
@@ -25,7 +30,7 @@ final class ClientAllowances {
         bytesInFlight.merge(client, -weight(callBytes), (total, delta) -> total + delta == 0 ? null : total + delta);
     }
 
-    private static long weight(int callBytes) {
-        return Math.max(callBytes, MAX_BYTES / MAX_CALLS);
+    private long weight(int callBytes) {
+        return Math.max(callBytes, MAX_BYTES / maxCalls);
     }
 }

@@ -47,6 +47,8 @@ import java.util.function.LongConsumer;
  */
 final class ClientCallServer {
     private static final int MAX_NODE_CALLS = 16;
+    private static final int MAX_WAITING_ASYNC_CALLS = 64;
+    private static final int MAX_WAITING_BLOCKING_CALLS = 1_024;
     private static final long RETRY_NANOS = 5_000_000L;
     /** A bucket's number is reused only if the epoch that created it has been lost. */
     private static final String ROLLED_BACK = "this cluster does not have the bucket that the client has opened,"
@@ -67,7 +69,10 @@ final class ClientCallServer {
     private final ThreadFactory threads;
     private final AccessGate gate;
     private final AuditLog audit = new AuditLog();
-    private final ClientAllowances allowances = new ClientAllowances();
+    private final ClientAllowances asyncAllowances = new ClientAllowances(MAX_WAITING_ASYNC_CALLS);
+
+    /** Separate, so that one thread's flood leaves room for the other threads of its client. */
+    private final ClientAllowances blockingAllowances = new ClientAllowances(MAX_WAITING_BLOCKING_CALLS);
 
     private final AtomicInteger nodeCalls = new AtomicInteger();
 
@@ -272,6 +277,7 @@ final class ClientCallServer {
         private final ClientCall<R> call;
         private final long deadline;
         private final int bytes;
+        private final ClientAllowances allowances;
         private Optional<String> authorizedBucket = Optional.empty();
         private boolean isCounted;
         private boolean mayWait;
@@ -284,6 +290,7 @@ final class ClientCallServer {
             this.call = call;
             this.deadline = deadline;
             this.bytes = message.body().length;
+            this.allowances = message.blocking() ? blockingAllowances : asyncAllowances;
         }
 
         void enterAllowance() {
