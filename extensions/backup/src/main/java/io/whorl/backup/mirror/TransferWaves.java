@@ -63,7 +63,8 @@ final class TransferWaves {
         return copies.stream().mapToLong(KeyCopy::heapBytes).sum();
     }
 
-    private long freeBytes() {
+    /** Returns the size of the next wave. */
+    long freeBytes() {
         window.restartIfIdle(platform.nanoTime());
         return Math.min(window.freeBytes(), MirroredBucket.MAX_GROUP_BYTES);
     }
