@@ -22,6 +22,9 @@ public final class TransferWindow {
     /** The delay that a transfer may cause, in addition to a quarter of the shortest round trip. */
     private static final long TARGET_DELAY_NANOS = SECOND / 10;
 
+    /** The most that a window adds to the target delay for {@link Jitter}. */
+    private static final long MAX_JITTER_NANOS = 3 * SECOND / 10;
+
     /** A longer round trip is not due to distance. */
     private static final long MAX_BASE_NANOS = SECOND;
 
@@ -46,6 +49,7 @@ public final class TransferWindow {
     private final int minBytes;
     private final LargeRecordTurn turn;
     private final int largeRecordBytes;
+    private final Jitter jitter;
     private int size;
     private long inFlight;
     private long delivered;
@@ -70,9 +74,12 @@ public final class TransferWindow {
      */
     public record WindowShare(long bytes, long sentAt, long deliveredBefore) {}
 
-    /** Creates a window that takes no turns with others. */
+    /**
+     * Creates a window for a transfer that has only this one. It takes no turns, and allows for jitter. The many windows of a
+     * node cannot do that, because they would take each other's queues for jitter.
+     */
     public TransferWindow(int minBytes) {
-        this(minBytes, new LargeRecordTurn());
+        this(minBytes, new LargeRecordTurn(), LARGE_RECORD_BYTES, MAX_JITTER_NANOS);
     }
 
     /** @param minBytes the smallest size of the window, and half of its initial size */
@@ -82,6 +89,11 @@ public final class TransferWindow {
 
     /** @param largeRecordBytes smaller records never wait for a turn */
     public TransferWindow(int minBytes, LargeRecordTurn turn, int largeRecordBytes) {
+        this(minBytes, turn, largeRecordBytes, 0);
+    }
+
+    private TransferWindow(int minBytes, LargeRecordTurn turn, int largeRecordBytes, long maxJitterNanos) {
+        this.jitter = new Jitter(maxJitterNanos);
         this.largeRecordBytes = largeRecordBytes;
         this.turn = turn;
         this.minBytes = minBytes;
@@ -187,8 +199,9 @@ public final class TransferWindow {
         respondedAt = now;
         long roundTrip = Math.max(1, now - share.sentAt);
         baseNanos = Math.min(baseNanos, roundTrip);
-        long timelyNanos = baseNanos + baseNanos / 4 + TARGET_DELAY_NANOS;
         long observed = delivered - share.deliveredBefore;
+        jitter.onResponse(roundTrip, observed);
+        long timelyNanos = baseNanos + baseNanos / 4 + TARGET_DELAY_NANOS + jitter.nanos();
         bestBytesPerNano = Math.max(bestBytesPerNano, (double) bytes / roundTrip);
         double timelyBytes = (double) observed * timelyNanos / roundTrip;
         int fitting = (int) Math.min(timelyBytes, Math.min(MAX_BYTES, MAX_GROWTH_FACTOR * observed));

@@ -5,6 +5,7 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.coordinate.PeerHealth.Fitness;
 import io.whorl.core.coordinate.PeerHealth.Stake;
+import io.whorl.core.congestion.LinkWindows;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.feature.register.RegisterCaches;
@@ -75,6 +76,7 @@ public final class RegisterHost implements RegisterContext {
 
     private final NodeContext context;
     private final ShardContext shard;
+    private final LinkWindows<List<NodeId>> repairLinks = new LinkWindows<>();
     private final IntPredicate ownsPartition;
     private final RandomSource random;
     private final RegisterRequestTable requestTable;
@@ -350,6 +352,11 @@ public final class RegisterHost implements RegisterContext {
     @Override
     public LargeRecordTurn largeRecordTurn() {
         return shard.largeRecordTurn();
+    }
+
+    @Override
+    public LinkWindows<List<NodeId>> repairLinks() {
+        return repairLinks;
     }
 
     @Override

@@ -135,4 +135,24 @@ class TransferWindowTest {
         transfer(1_000_000, 1_000);
         assertThat(window.pauseNanos(now)).isPositive();
     }
+
+    @Test
+    void the_only_window_of_a_transfer_opens_despite_jitter_and_still_fits_a_narrow_link() {
+        TransferWindow only = new TransferWindow(MIN);
+        for (int i = 0; i < 30; i++) {
+            fill(only, i % 6 == 0 ? 10 : 280, 1_000_000);
+        }
+        assertThat(only.freeBytes()).isGreaterThan(4_000_000);
+
+        for (int i = 0; i < 200; i++) {
+            fill(only, 10, 1_000);
+        }
+        assertThat(only.freeBytes()).isBetween(90_000, 110_000);
+    }
+
+    private void fill(TransferWindow filled, long latencyMillis, long bytesPerMilli) {
+        TransferWindow.WindowShare share = filled.reserve(filled.freeBytes(), now);
+        now += (latencyMillis + share.bytes() / bytesPerMilli) * MILLI;
+        filled.complete(share, share.bytes(), now);
+    }
 }

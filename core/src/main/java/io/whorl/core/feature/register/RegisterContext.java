@@ -2,6 +2,7 @@ package io.whorl.core.feature.register;
 
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.congestion.LargeRecordTurn;
+import io.whorl.core.congestion.LinkWindows;
 import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.consensus.RegisterAttributes;
@@ -113,6 +114,11 @@ public interface RegisterContext {
     /** Returns the turn that the node's transfers share. By default, a transfer shares it with no other. */
     default LargeRecordTurn largeRecordTurn() {
         return new LargeRecordTurn();
+    }
+
+    /** Returns the windows in which the repairs of all the lane's partitions count. */
+    default LinkWindows<List<NodeId>> repairLinks() {
+        return new LinkWindows<>();
     }
 
     /** Returns true if all replica nodes understand digests, and a value of this size is worth one. */

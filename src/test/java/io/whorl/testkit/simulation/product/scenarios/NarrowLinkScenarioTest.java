@@ -4,15 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Codec;
 import io.whorl.api.Registers;
+import io.whorl.core.config.NodeOptions;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.product.NarrowLink;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
+import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +75,43 @@ class NarrowLinkScenarioTest {
             assertThat(link.bytes() / 600_000)
                     .as("two copies for each of the four calls")
                     .isLessThanOrEqualTo(8);
+        });
+    }
+
+    @Test
+    void registers_take_no_turns_on_a_link_that_is_only_long() {
+        VirtualTime.run(world -> {
+            SimulatedCluster cluster = world.cluster("simulated")
+                    .nodes(3)
+                    .maxLatency(Kernel.MILLI)
+                    .options(config -> config.with(NodeOptions.ZONE, "")
+                            .with(NodeOptions.PARTITIONS, 128)
+                            .with(NodeOptions.MOVES_AT_ONCE, 32))
+                    .start();
+            cluster.registry().all().forEach(host -> host.disk().faults().preventStalls());
+            Registers<Integer, byte[]> originals = cluster.node(0).registers("originals", Codec.int32(), Codec.bytes());
+            for (int key = 0; key < 600; key++) {
+                originals.putIfAbsent(key, new byte[10_000]);
+            }
+            SimulatedHost joiner = cluster.registry().unused().get(0);
+            cluster.network().slow(cluster.hosts(), List.of(joiner), 80 * Kernel.MILLI);
+
+            joiner.putInService(cluster.joiningConfig(joiner.index(), cluster.hosts(), Optional.empty()));
+            joiner.startIfDown();
+            world.await("the node has joined", joiner::isReady);
+            long joinedAt = world.now();
+            world.await(
+                    "the slots have moved",
+                    () -> cluster.registry()
+                            .newestState()
+                            .orElseThrow()
+                            .layout()
+                            .target()
+                            .isEmpty());
+
+            assertThat(Duration.ofNanos(world.now() - joinedAt))
+                    .as("virtual time")
+                    .isLessThan(Duration.ofSeconds(8));
         });
     }
 }

@@ -3,14 +3,21 @@ package io.whorl.core.feature.register.replica;
 import io.whorl.core.congestion.TransferWindow;
 import io.whorl.core.feature.register.RegisterContext;
 import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.version.ByteKey;
 import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 
 /**
  * Starts a writer's repairs as fast as a {@link TransferWindow} allows, so that their values leave room for callers on a narrow
  * link. A repair that waits here does not hold up the operations on its register.
+ *
+ * <p>The partitions take turns with large values, unless the repairs of the whole lane have shown that the link has room.
  */
 final class RegisterRepairQueue {
     private static final int MIN_WINDOW_BYTES = 8 << 10;
@@ -26,6 +33,9 @@ final class RegisterRepairQueue {
     private final TermWriter writer;
     private final TransferWindow window;
     private final Queue<QueuedRepair> queue = new ArrayDeque<>();
+
+    /** For each repair in flight, the task that frees its share of the link if the term ends. */
+    private final Set<Runnable> linkCancellations = new LinkedHashSet<>();
 
     /** The estimate for a value that this node lacks. */
     private int lastValueBytes = MIN_WINDOW_BYTES;
@@ -59,13 +69,15 @@ final class RegisterRepairQueue {
     void close() {
         queue.forEach(repair -> writer.backlog().onMissed(repair.key));
         queue.clear();
+        linkCancellations.forEach(Runnable::run);
+        linkCancellations.clear();
         window.abandon(context.now());
     }
 
     private void startRepairs() {
         while (!queue.isEmpty() && !isPausing && window.freeBytes() > 0) {
             long pauseNanos = window.pauseNanos(context.now());
-            if (pauseNanos == 0) {
+            if (pauseNanos == 0 && nextValueBytes() > link().freeBytes()) {
                 pauseNanos = window.nanosUntilTurn(nextValueBytes(), context.now());
             }
             if (pauseNanos > 0) {
@@ -80,6 +92,12 @@ final class RegisterRepairQueue {
         }
     }
 
+    private TransferWindow link() {
+        RegisterSlots slots = writer.slots();
+        Collection<NodeId> receivers = slots.incomingNodes().isEmpty() ? slots.replicaNodes() : slots.incomingNodes();
+        return context.repairLinks().to(List.copyOf(receivers), context.now());
+    }
+
     private int nextValueBytes() {
         if (nextValueBytes == UNREAD) {
             RegisterRecord local =
@@ -92,11 +110,21 @@ final class RegisterRepairQueue {
     private void start(QueuedRepair repair) {
         int keyBytes = OVERHEAD_BYTES + repair.key.bytes().length;
         TransferWindow.WindowShare share = window.reserve(keyBytes + nextValueBytes, context.now());
+        TransferWindow link = link();
+        TransferWindow.WindowShare linkShare = link.reserve(share.bytes(), context.now());
+        Runnable cancellation = () -> link.cancel(linkShare);
+        linkCancellations.add(cancellation);
         nextValueBytes = UNREAD;
         writer.submit(new RegisterRepair(context, writer, repair.key, (stored, hasSentValue) -> {
             lastValueBytes = valueBytes(stored);
             // A digest crosses any link quickly, and must not open the window for a burst of values.
             window.complete(share, keyBytes + (hasSentValue ? lastValueBytes : 0), context.now());
+            linkCancellations.remove(cancellation);
+            if (hasSentValue) {
+                link.complete(linkShare, keyBytes + lastValueBytes, context.now());
+            } else {
+                cancellation.run();
+            }
             repair.onDone.run();
             startRepairs();
         }));
