@@ -172,6 +172,12 @@ public final class PeerMonitor {
         }
     }
 
+    /** Returns true if the peer has an unanswered probe with a higher request number. */
+    public boolean precedesProbe(NodeId peer, long number) {
+        WatchedPeer watched = peers.get().get(peer);
+        return watched != null && watched.precedesProbe(number);
+    }
+
     /** Records a message that shows that the peer's lanes are running. */
     public void onActivity(NodeId peer) {
         WatchedPeer watched = peers.get().get(peer);

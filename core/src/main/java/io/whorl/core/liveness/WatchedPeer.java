@@ -133,6 +133,10 @@ final class WatchedPeer {
         return probe != NONE;
     }
 
+    boolean precedesProbe(long number) {
+        return number < probe;
+    }
+
     /** Returns the partition whose lane a probe has to reach. */
     int partition() {
         return partition;

@@ -525,6 +525,10 @@ public final class MemberConnections implements Transport.Sink {
         if (envelope.message() instanceof ClientMessage.CallResponse response) {
             long now = timer.nanoTime();
             monitor.onResponse(from, response.request(), now);
+            if (monitor.precedesProbe(from, response.request())) {
+                // The probe waits in the connection behind this client's own calls, and that queue is moving.
+                monitor.onActivity(from);
+            }
 
             PeerClock clock = clocks.get(from);
             if (clock != null) {
