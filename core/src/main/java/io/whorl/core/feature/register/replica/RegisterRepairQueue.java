@@ -2,6 +2,7 @@ package io.whorl.core.feature.register.replica;
 
 import io.whorl.core.congestion.TransferWindow;
 import io.whorl.core.feature.register.RegisterContext;
+import io.whorl.core.feature.register.RegisterSlots;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.StorageFailure;
