@@ -86,19 +86,14 @@ public final class HandoverCheck implements InFlightRequest {
             return earlier;
         }
         cancel(earlier);
-        Callback<Boolean> callback = new Callback<>() {
-            @Override
-            public void onSuccess(Boolean isConfirmed) {
-                if (isConfirmed) {
-                    restart.run();
-                }
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                // The read fails by itself, for the same reason.
-            }
-        };
+        // After a failure, the read fails by itself for the same reason.
+        Callback<Boolean> callback = Callback.of(
+                isConfirmed -> {
+                    if (isConfirmed) {
+                        restart.run();
+                    }
+                },
+                failure -> {});
         return witnesses(shard, params)
                 .map(witnesses -> new HandoverCheck(shard, params, witnesses, callback))
                 .orElse(null);
@@ -144,14 +139,7 @@ public final class HandoverCheck implements InFlightRequest {
         if (bugs.has(PlantedBug.HANDOVER_WITHOUT_WITNESS)) {
             awaited.clear();
         }
-        ReplicaMessage.Read read = new ReplicaMessage.Read(
-                number,
-                params.replicaId(),
-                params.bucket().fingerprint(),
-                params.key(),
-                false,
-                false,
-                params.remainingNanos(shard));
+        ReplicaMessage.Read read = params.readOfVersions(shard, number);
         awaited.forEach(witness -> shard.send(witness, read));
         decide();
     }

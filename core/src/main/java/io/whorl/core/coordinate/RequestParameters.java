@@ -1,6 +1,7 @@
 package io.whorl.core.coordinate;
 
 import io.whorl.core.message.Failure;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
@@ -262,6 +263,12 @@ public record RequestParameters(
      */
     public long remainingNanos(ShardContext shard) {
         return Math.max(1, deadlineNanos - shard.now());
+    }
+
+    /** Returns a request for the key's dots and context, which any node may answer. */
+    public ReplicaMessage.Read readOfVersions(ShardContext shard, long number) {
+        return new ReplicaMessage.Read(
+                number, replicaId, bucket.fingerprint(), key, false, false, remainingNanos(shard));
     }
 
     /** Returns true if the deadline has passed. */

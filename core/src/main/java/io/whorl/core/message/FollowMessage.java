@@ -159,36 +159,12 @@ public sealed interface FollowMessage extends ReplicaMessage {
 
         /** Returns this query with the given {@link #maxBytes}. */
         public FollowQuery withMaxBytes(int bytes) {
-            return new FollowQuery(
-                    mode,
-                    position,
-                    floor,
-                    source,
-                    contextCursor,
-                    prefix,
-                    values,
-                    listFrom,
-                    mayWatch,
-                    watched,
-                    bytes,
-                    local);
+            return with(position, floor, bytes, local);
         }
 
         /** Returns this query with the given {@link #local}. */
         public FollowQuery withLocal(boolean isLocal) {
-            return new FollowQuery(
-                    mode,
-                    position,
-                    floor,
-                    source,
-                    contextCursor,
-                    prefix,
-                    values,
-                    listFrom,
-                    mayWatch,
-                    watched,
-                    maxBytes,
-                    isLocal);
+            return with(position, floor, maxBytes, isLocal);
         }
 
         /** Returns the lower of the replica's limit and the follower's. */
@@ -231,10 +207,14 @@ public sealed interface FollowMessage extends ReplicaMessage {
 
         /** Returns this query with both dot sets replaced by the mapper's results. */
         public FollowQuery mapDots(UnaryOperator<DotSet> mapper) {
+            return with(mapper.apply(position), mapper.apply(floor), maxBytes, local);
+        }
+
+        private FollowQuery with(DotSet position, DotSet floor, int maxBytes, boolean local) {
             return new FollowQuery(
                     mode,
-                    mapper.apply(position),
-                    mapper.apply(floor),
+                    position,
+                    floor,
                     source,
                     contextCursor,
                     prefix,
@@ -300,39 +280,19 @@ public sealed interface FollowMessage extends ReplicaMessage {
 
         /** Returns a result that carries only a seen-set. */
         public static FollowResult of(FollowStatus status, FollowSource source, DotSet seen, long clusterMillis) {
-            return new FollowResult(
-                    status,
-                    source,
-                    seen,
-                    List.of(),
-                    DotSet.empty(),
-                    DotSet.empty(),
-                    0,
-                    false,
-                    NO_BYTES,
-                    clusterMillis,
-                    0,
-                    false,
-                    NO_BYTES);
+            return withoutEntries(status, source, seen, clusterMillis, NO_BYTES);
         }
 
         /** Returns the response to a watch. */
         public static FollowResult ofWatch(FollowSource source, BitSet unchanged, long clusterMillis) {
+            return withoutEntries(FollowStatus.SERVED, source, DotSet.empty(), clusterMillis, unchanged.toByteArray());
+        }
+
+        private static FollowResult withoutEntries(
+                FollowStatus status, FollowSource source, DotSet seen, long nowMillis, byte[] unchanged) {
             DotSet none = DotSet.empty();
             return new FollowResult(
-                    FollowStatus.SERVED,
-                    source,
-                    none,
-                    List.of(),
-                    none,
-                    none,
-                    0,
-                    false,
-                    NO_BYTES,
-                    clusterMillis,
-                    0,
-                    false,
-                    unchanged.toByteArray());
+                    status, source, seen, List.of(), none, none, 0, false, NO_BYTES, nowMillis, 0, false, unchanged);
         }
 
         /** Returns this result with what the node knows about the replica. */

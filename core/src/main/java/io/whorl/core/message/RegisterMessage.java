@@ -197,19 +197,6 @@ public sealed interface RegisterMessage extends Message {
             boolean sparesLock,
             long priority)
             implements RegisterMessage {
-        /** Creates a request that may change a lock. */
-        public RegisterWriterRequest(
-                long request,
-                ReplicaId replica,
-                RegisterOperationType type,
-                byte[] key,
-                long expected,
-                long operation,
-                byte[] value,
-                long timeoutNanos,
-                RegisterAttributes attributes) {
-            this(request, replica, type, key, expected, operation, value, timeoutNanos, attributes, false, 0);
-        }
 
         @Override
         public long bytes() {

@@ -218,7 +218,9 @@ class WriterSuccessionTest {
                         number,
                         value,
                         WorldNode.TIMEOUT,
-                        RegisterAttributes.NONE));
+                        RegisterAttributes.NONE,
+                        false,
+                        0));
         return number;
     }
 

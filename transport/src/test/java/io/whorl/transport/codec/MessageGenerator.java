@@ -214,7 +214,9 @@ public final class MessageGenerator extends ValueGenerator {
                     7,
                     bytes(),
                     positive(),
-                    RegisterAttributes.NONE),
+                    RegisterAttributes.NONE,
+                    false,
+                    0),
             () -> new RegisterWriterRequest(
                     number(),
                     replica(),
@@ -236,7 +238,9 @@ public final class MessageGenerator extends ValueGenerator {
                     7,
                     bytes(),
                     positive(),
-                    registerAttributes()),
+                    registerAttributes(),
+                    false,
+                    0),
             () -> new RegisterWriterResponse(
                     number(),
                     replica(),

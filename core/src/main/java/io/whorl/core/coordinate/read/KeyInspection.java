@@ -88,24 +88,13 @@ public final class KeyInspection implements InFlightRequest {
     private void ask(NodeId node, CopyRole role) {
         if (node.equals(shard.self())) {
             readLocally(role);
-        } else if (shard.isReachable(node) && send(node)) {
+        } else if (shard.isReachable(node)
+                && shard.send(node, params.readOfVersions(shard, number)) == SendResult.SENT) {
             putMissing(node, role, "has not answered in time");
             awaited.add(node);
         } else {
             putMissing(node, role, "not reachable");
         }
-    }
-
-    private boolean send(NodeId node) {
-        ReplicaMessage.Read read = new ReplicaMessage.Read(
-                number,
-                params.replicaId(),
-                params.bucket().fingerprint(),
-                params.key(),
-                false,
-                false,
-                params.remainingNanos(shard));
-        return shard.send(node, read) == SendResult.SENT;
     }
 
     private void readLocally(CopyRole role) {

@@ -99,7 +99,9 @@ public final class RegisterChange implements RegisterRequestTable.ResponseListen
                                 read.operationId(),
                                 null,
                                 Math.max(1, read.deadlineNanos() - context.now()),
-                                read.attributes())));
+                                read.attributes(),
+                                false,
+                                0)));
     }
 
     static Failure unavailable(RegisterContext context, RegisterSlots slots) {

@@ -73,25 +73,15 @@ public record RegisterCommand(
     }
 
     RegisterCommand withExpected(long version) {
-        return new RegisterCommand(
-                replicaId,
-                key,
-                type,
-                version,
-                operationId,
-                value,
-                maybeSent,
-                after,
-                fixedBound,
-                sparesLock,
-                deadlineNanos,
-                attributes,
-                priority);
+        return with(version, after);
     }
 
     /** Returns this command, given that none of its attempts has made a change up to the given version. */
     RegisterCommand unappliedUpTo(long version) {
-        long bound = Math.max(after, version);
+        return with(expected, Math.max(after, version));
+    }
+
+    private RegisterCommand with(long expected, long after) {
         return new RegisterCommand(
                 replicaId,
                 key,
@@ -100,7 +90,7 @@ public record RegisterCommand(
                 operationId,
                 value,
                 maybeSent,
-                bound,
+                after,
                 fixedBound,
                 sparesLock,
                 deadlineNanos,

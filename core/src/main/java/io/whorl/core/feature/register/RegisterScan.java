@@ -253,28 +253,22 @@ public final class RegisterScan implements RegisterRequestTable.ResponseListener
     private void read(ScanCandidate candidate) {
         RegisterCommand get =
                 new RegisterCommand(id, candidate.key, RegisterOperationType.GET, 0, 1, null, false, deadline);
-        ResolvingOperation.begin(context, get, new Callback<>() {
-            @Override
-            public void onSuccess(RegisterResult result) {
-                byte[] value = range.values() ? result.value() : null;
-                candidate.decide(
-                        result.value() == null
-                                ? null
-                                : new ScannedRegister(
-                                        candidate.key,
-                                        result.version(),
-                                        value,
-                                        result.attributes().expiresAt()));
-                if (--pendingReads == 0 && !ended) {
-                    collect();
-                }
-            }
+        ResolvingOperation.begin(context, get, Callback.of(result -> onRead(candidate, result), this::fail));
+    }
 
-            @Override
-            public void onFailure(Failure failure) {
-                fail(failure);
-            }
-        });
+    private void onRead(ScanCandidate candidate, RegisterResult result) {
+        byte[] value = range.values() ? result.value() : null;
+        candidate.decide(
+                result.value() == null
+                        ? null
+                        : new ScannedRegister(
+                                candidate.key,
+                                result.version(),
+                                value,
+                                result.attributes().expiresAt()));
+        if (--pendingReads == 0 && !ended) {
+            collect();
+        }
     }
 
     private void succeed(byte[] upTo) {

@@ -54,17 +54,9 @@ public final class ResolvingOperation implements Callback<RegisterResult> {
      * the same token, and only the writer knows that.
      */
     private void resolveAndRepeat(RegisterResult intent) {
-        context.resolveIntent(command, intent, new Callback<>() {
-            @Override
-            public void onSuccess(RegisterResult resolved) {
-                begin(context, command.unappliedUpTo(intent.version()), callback);
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                callback.onFailure(failure);
-            }
-        });
+        RegisterCommand next = command.unappliedUpTo(intent.version());
+        context.resolveIntent(
+                command, intent, Callback.of(resolved -> begin(context, next, callback), this::onFailure));
     }
 
     @Override

@@ -16,17 +16,9 @@ public record StepReply(RegisterResult result, Failure failure) {
 
     /** Returns a callback that passes its outcome to the consumer. */
     public static Callback<RegisterResult> callback(Consumer<StepReply> consumer) {
-        return new Callback<>() {
-            @Override
-            public void onSuccess(RegisterResult result) {
-                consumer.accept(new StepReply(result, null));
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                consumer.accept(new StepReply(null, failure));
-            }
-        };
+        return Callback.of(
+                result -> consumer.accept(new StepReply(result, null)),
+                failure -> consumer.accept(new StepReply(null, failure)));
     }
 
     /** Starts a step for each item at once. When all have ended, passes their replies on, in the order of the items. */

@@ -289,42 +289,38 @@ public final class RegisterService {
             long deadline = context.now() + SETTLE_TIMEOUT_NANOS;
             RegisterCommand command = new RegisterCommand(
                     id, new byte[0], RegisterOperationType.SETTLE, slotsEpoch, 1, null, false, deadline);
-            RegisterChange.begin(context, command, new Callback<>() {
-                @Override
-                public void onSuccess(RegisterResult result) {
-                    if (context.slots(id)
-                            .filter(current -> current.slotsEpoch() == slotsEpoch)
-                            .isEmpty()) {
-                        settled.remove(id);
-                        return;
-                    }
-                    if (!StorageFailure.runUnlessFull(() -> settled(result))) {
-                        settled.remove(id); // ask again, until there is disk space to record the result
-                    }
-                }
-
-                private void settled(RegisterResult result) {
-                    RegisterPartition partition = partitions.get(id);
-                    Runnable markSettled = () -> settled.put(id, slotsEpoch);
-                    if (partition == null) {
-                        markSettled.run();
-                    } else if (result.applied()) {
-                        partition.markComplete(markSettled);
-                    } else if (partition.mustKeepSlot()) {
-                        context.schedule(RETRY_DELAY_NANOS, () -> settled.remove(id, 0L));
-                    } else {
-                        // A majority is lost, so no writer can settle the slots. Let them change with the data that is
-                        // left.
-                        partition.takeOverSlot(markSettled);
-                    }
-                }
-
-                @Override
-                public void onFailure(Failure failure) {
-                    settled.remove(id);
-                }
-            });
+            RegisterChange.begin(
+                    context,
+                    command,
+                    Callback.of(result -> onSettleResponse(id, slotsEpoch, result), failure -> settled.remove(id)));
         }
         return settledEpoch != null && settledEpoch == slotsEpoch;
+    }
+
+    private void onSettleResponse(ReplicaId id, long slotsEpoch, RegisterResult result) {
+        if (context.slots(id)
+                .filter(current -> current.slotsEpoch() == slotsEpoch)
+                .isEmpty()) {
+            settled.remove(id);
+            return;
+        }
+        if (!StorageFailure.runUnlessFull(() -> recordSettled(id, slotsEpoch, result))) {
+            settled.remove(id); // ask again, until there is disk space to record the result
+        }
+    }
+
+    private void recordSettled(ReplicaId id, long slotsEpoch, RegisterResult result) {
+        RegisterPartition partition = partitions.get(id);
+        Runnable markSettled = () -> settled.put(id, slotsEpoch);
+        if (partition == null) {
+            markSettled.run();
+        } else if (result.applied()) {
+            partition.markComplete(markSettled);
+        } else if (partition.mustKeepSlot()) {
+            context.schedule(RETRY_DELAY_NANOS, () -> settled.remove(id, 0L));
+        } else {
+            // A majority is lost, so no writer can settle the slots. Let them change with the data that is left.
+            partition.takeOverSlot(markSettled);
+        }
     }
 }
