@@ -5,6 +5,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
 import io.whorl.core.congestion.LargeRecordTurn;
+import io.whorl.core.handoff.FallbackAdder;
 import io.whorl.core.handoff.HintStore;
 import io.whorl.core.message.Message;
 import io.whorl.core.meter.Meters;
@@ -57,7 +58,12 @@ public final class ShardContext implements ReplicaContext {
 
     /** The data of one shard, and the means of writing it to disk. */
     public record ShardStorage(
-            ReplicaRegistry replicas, HintStore hints, StoppedReads stops, GroupCommit commits, SyncScheduler syncs) {}
+            ReplicaRegistry replicas,
+            HintStore hints,
+            FallbackAdder fallbackAdder,
+            StoppedReads stops,
+            GroupCommit commits,
+            SyncScheduler syncs) {}
 
     /** Decides whether a replica may store a record that a read has found on other nodes. */
     public interface ReadRepairFilter {
@@ -299,6 +305,10 @@ public final class ShardContext implements ReplicaContext {
     /** Returns the hints that this node stores as a fallback node. */
     public HintStore hints() {
         return storage.hints;
+    }
+
+    public FallbackAdder fallbackAdder() {
+        return storage.fallbackAdder;
     }
 
     @Override

@@ -6,12 +6,10 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.handoff.FallbackWrite.FallbackWriteRejected;
 import io.whorl.core.handoff.FallbackWrite.FallbackWriteStored;
 import io.whorl.core.message.Mutation;
-import io.whorl.core.message.Mutation.AddMutation;
 import io.whorl.core.message.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.BrokenInvariantException;
-import io.whorl.core.replica.CounterAdd;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
@@ -27,7 +25,6 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.core.version.Sibling;
-import io.whorl.core.version.Subtotal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +55,6 @@ public final class HintStore {
     private final Meters meters;
     private final PlantedBugs bugs;
     private final Map<ReplicaId, Long> counters = new TreeMap<>();
-    private final FallbackSubtotals subtotals = new FallbackSubtotals();
     private Consumer<NodeId> onStored = target -> {};
 
     private HintStore(StoredHints stored, HintBudget budget, long incarnation, Meters meters, PlantedBugs bugs) {
@@ -197,32 +193,11 @@ public final class HintStore {
         });
     }
 
-    /**
-     * Coordinates an add to a counter as {@link #write} does, in a subtotal of this node. The subtotal is continued as
-     * long as the hints of all targets still contain it. Once it has been delivered, the next subtotal starts at 0.
-     *
-     * @param now the time to compare an expiry with, in wall milliseconds
-     */
-    public FallbackWrite addToCounter(
-            ReplicaId id, byte[] key, AddMutation write, long timestamp, long now, List<NodeId> targets) {
-        FallbackWrite outcome = coordinate(id, key, targets, (existing, dot) -> {
-            Sibling subtotal = undeliveredSubtotal(id, key, existing, targets);
-            CounterAdd counterAdd =
-                    CounterAdd.unconfirmed(existing, subtotal, Subtotal.FALLBACK, write, timestamp, now);
-            Record next = existing.put(
-                    counterAdd.replaced(), dot, counterAdd.value(), counterAdd.timestamp(), counterAdd.expiry());
-            return new PlannedWrite(next, counterAdd.replaced());
-        });
-        if (outcome instanceof FallbackWriteStored result) {
-            subtotals.remember(id, key, result.dot());
-        }
-        return outcome;
-    }
-
     /** @param context the dots that the write replaces */
-    private record PlannedWrite(Record next, DotSet context) {}
+    public record PlannedWrite(Record next, DotSet context) {}
 
-    private FallbackWrite coordinate(
+    /** Like {@link #write}, with a function that computes the write from the key's hints and the new dot. */
+    public FallbackWrite coordinate(
             ReplicaId id, byte[] key, List<NodeId> targets, BiFunction<Record, Dot, PlannedWrite> step) {
         return StorageFailure.getUnlessQuarantined(
                 () -> writeHints(id, key, targets, step),
@@ -250,19 +225,6 @@ public final class HintStore {
         meters.add(Counter.FALLBACK_WRITES);
         targets.forEach(onStored);
         return new FallbackWriteStored(dot, next, announced, planned.context.add(dot));
-    }
-
-    /**
-     * Returns this incarnation's latest subtotal of a counter if it has not been delivered to any target yet, and null
-     * otherwise.
-     */
-    private Sibling undeliveredSubtotal(ReplicaId id, byte[] key, Record existing, List<NodeId> targets) {
-        for (Sibling sibling : existing.siblings()) {
-            if (subtotals.isLast(id, key, sibling.dot()) && stored.isStoredForAll(targets, id, key, sibling.dot())) {
-                return sibling;
-            }
-        }
-        return null;
     }
 
     /**
@@ -305,6 +267,11 @@ public final class HintStore {
             }
             next = stored.counts().next(target, id);
         }
+    }
+
+    /** Returns true if the hints of all the targets still contain the value. */
+    public boolean isStoredForAll(List<NodeId> targets, ReplicaId id, byte[] key, Dot dot) {
+        return stored.isStoredForAll(targets, id, key, dot);
     }
 
     /** Returns the stored hints, for delivery. */

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * rebuilt replica continues with the actor of the next generation, because it may have lost dots of the previous one.
  * A replica that has moved away and back {@linkplain #resume resumes} its earlier actor if it can.
  */
-final class DotGenerator {
+public final class DotGenerator {
     private final ReplicaId replica;
 
     /**
@@ -55,32 +55,32 @@ final class DotGenerator {
     }
 
     /** Returns true if the dot was issued in this generation. */
-    boolean isOfThisGeneration(Dot dot) {
+    public boolean isOfThisGeneration(Dot dot) {
         return dot.actor().equals(actor) && dot.counter() > resumedAfter;
     }
 
     /** Returns the dot of the next write. The dot counts as issued only once its batch is applied. */
-    Dot next() {
+    public Dot next() {
         return new Dot(actor, counter + 1);
     }
 
     /** Returns the dots of the next {@code writes} writes. */
-    DotSet next(int writes) {
+    public DotSet next(int writes) {
         return DotSet.range(actor, counter + 1, counter + writes);
     }
 
     /** Returns the dot of the write that follows {@code others} earlier writes of the same batch. */
-    Dot nextAfter(int others) {
+    public Dot nextAfter(int others) {
         return new Dot(actor, counter + 1 + others);
     }
 
     /** Marks the next dot as issued. */
-    void markIssued() {
+    public void markIssued() {
         markIssued(1);
     }
 
     /** Marks the next {@code writes} dots as issued. */
-    void markIssued(int writes) {
+    public void markIssued(int writes) {
         counter += writes;
     }
 
@@ -127,12 +127,12 @@ final class DotGenerator {
      * Returns an id for the counter subtotals of this generation. It differs from that of any other replica and any
      * other generation.
      */
-    long origin() {
+    public long origin() {
         return actor.incarnation() + generation;
     }
 
     /** Returns all dots of the actor that have not been issued yet. */
-    DotSet unissued() {
+    public DotSet unissued() {
         return DotSet.range(actor, counter + 1, Long.MAX_VALUE);
     }
 

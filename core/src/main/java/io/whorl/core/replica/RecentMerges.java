@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  *
  * <p>This memory is bounded and does not survive a restart.
  */
-final class RecentMerges {
+public final class RecentMerges {
     /** A small bound is enough: a message is overtaken only briefly, and most merges are not recorded. */
     private static final int MAX_MERGES = 16;
 
@@ -85,7 +85,7 @@ final class RecentMerges {
     }
 
     /** Records a write that this replica has coordinated, if its context is the first to name other writes. */
-    void rememberWrite(byte[] key, Record before, DotSet context, Record after) {
+    public void rememberWrite(byte[] key, Record before, DotSet context, Record after) {
         if (keepsAny(before, after) && !before.history().containsAll(context)) {
             add(conflicts, key, before, after);
         }

@@ -7,8 +7,6 @@ import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.commit.SyncScheduler;
 import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.Mutation;
-import io.whorl.core.message.Mutation.AddMutation;
-import io.whorl.core.message.Mutation.TouchMutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
@@ -56,10 +54,9 @@ public final class Replica implements SyncScheduler.Participant {
     private final HealthTracker healthTracker;
     private boolean caughtUpWithZone;
     private final DotGenerator dots;
+    private final RecentMerges recentMerges = new RecentMerges();
     private final KeyWriter keyWriter;
     private final RemovalWriter removalWriter;
-    private final TouchWriter touchWriter;
-    private final CounterWriter counterWriter;
     private final BatchWriter batchWriter;
     private final StepRunner steps;
     private final RecordMerger merger;
@@ -76,12 +73,9 @@ public final class Replica implements SyncScheduler.Participant {
         this.dots = new DotGenerator(id, actor);
         this.store = new ReplicaStore(id, bucket, storage, bugs);
         this.healthTracker = store.healthTracker();
-        RecentMerges recentMerges = new RecentMerges();
         store.onRollback(recentMerges::clear);
         this.keyWriter = new KeyWriter(bucket, store, dots, recentMerges, bugs);
         this.removalWriter = new RemovalWriter(store, dots, recentMerges);
-        this.touchWriter = new TouchWriter(bucket, store, dots, recentMerges, bugs);
-        this.counterWriter = new CounterWriter(store, dots, bugs);
         this.batchWriter = new BatchWriter(store, dots);
         this.steps = new StepRunner(store, dots);
         UnsettledStreams unsettled =
@@ -172,6 +166,14 @@ public final class Replica implements SyncScheduler.Participant {
 
     public StepRunner steps() {
         return steps;
+    }
+
+    public DotGenerator dots() {
+        return dots;
+    }
+
+    public RecentMerges recentMerges() {
+        return recentMerges;
     }
 
     // ---- state
@@ -295,6 +297,11 @@ public final class Replica implements SyncScheduler.Participant {
         return dots.generation();
     }
 
+    /** Returns false if the replica has lost a write of this process to damage, and no peer has returned it. */
+    public boolean hasSeenOwnWrites() {
+        return dots.areEarlierDotsIn(store.seen());
+    }
+
     /** Returns the last dot of the replica's actor, for {@link #resumeActor}. */
     public Optional<Dot> lastOwnDot() {
         return dots.last();
@@ -380,47 +387,9 @@ public final class Replica implements SyncScheduler.Participant {
         return steps.stageRequest(() -> keyWriter.write(key, write, timestamp, maxBytes));
     }
 
-    /**
-     * Coordinates an add to a counter.
-     *
-     * @param read the result of the preceding quorum read
-     * @param granted the abandoned subtotals for which the add writes a carry
-     */
-    public LocalWriteResult add(byte[] key, AddMutation write, long timestamp, QuorumRecord read, DotSet granted) {
-        return steps.stageRequest(() -> counterWriter.add(key, write, timestamp, read, granted));
-    }
-
-    /** Returns the subtotals of a counter that neither this replica nor a fallback node can continue, as of the staged steps. */
-    public List<Sibling> foreignSubtotals(byte[] key) {
-        return steps.peek(() -> counterWriter.foreignSubtotals(key));
-    }
-
-    /** Returns false if the replica has lost a write of this process to damage, and no peer has returned it. */
-    public boolean hasSeenOwnWrites() {
-        return dots.areEarlierDotsIn(store.seen());
-    }
-
     /** Returns a key's filled record, including the changes of staged steps. */
     public Record current(byte[] key) {
         return steps.stageRequest(() -> store.records().get(key).fill(store.seen()));
-    }
-
-    /**
-     * Coordinates a touch.
-     *
-     * @param read the result of the preceding quorum read
-     * @return empty if the touched value is not current, in which case nothing was written
-     */
-    public Optional<LocalWriteResult> touch(byte[] key, TouchMutation write, QuorumRecord read) {
-        return steps.stageRequest(() -> touchWriter.touch(key, write, read));
-    }
-
-    /**
-     * Returns the key's record, filled and joined with that of a quorum. Must be called in the step of a touch that
-     * wrote nothing.
-     */
-    public Record joined(byte[] key, QuorumRecord read) {
-        return steps.stageRequest(() -> touchWriter.joined(key, read));
     }
 
     /**

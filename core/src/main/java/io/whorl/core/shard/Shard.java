@@ -14,6 +14,7 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.ShardContext.ShardStorage;
 import io.whorl.core.feature.changes.FollowRouter;
 import io.whorl.core.feature.changes.FollowedBuckets;
+import io.whorl.core.feature.counter.FallbackSubtotals;
 import io.whorl.core.feature.counter.SubtotalClaims;
 import io.whorl.core.feature.eviction.Evictor;
 import io.whorl.core.feature.eviction.MemoryReclaimer;
@@ -182,7 +183,7 @@ public final class Shard {
                 nodeContext.meters(),
                 nodeContext.bugs());
         retirement = new LaneRetirement(replicas, hints, nodeContext.bugs());
-        ShardStorage stored = new ShardStorage(replicas, hints, stops, commits, syncs);
+        ShardStorage stored = new ShardStorage(replicas, hints, new FallbackSubtotals(hints), stops, commits, syncs);
 
         requests = new RequestTable(
                 lane, outbox, gauges, options.get(NodeOptions.MAX_PENDING), inbox::load, repairScheduler::onActivity);

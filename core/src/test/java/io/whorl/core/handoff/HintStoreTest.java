@@ -18,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.feature.counter.FallbackSubtotals;
 import io.whorl.core.handoff.FallbackWrite.FallbackWriteStored;
 import io.whorl.core.message.HintMessage.Hint;
 import io.whorl.core.message.Mutation;
@@ -164,18 +165,19 @@ class HintStoreTest {
 
     @Test
     void a_subtotal_that_comes_back_late_is_not_continued() {
-        FallbackWriteStored first = add(3);
-        assertThat(sums(add(4))).as("while the hint is here it grows").containsExactly(7L);
+        FallbackAdder adder = new FallbackSubtotals(node.hints);
+        FallbackWriteStored first = add(adder, 3);
+        assertThat(sums(add(adder, 4))).as("while the hint is here it grows").containsExactly(7L);
         node.hints.stored().remove(A, REPLICA, versions(node.hintsFor(A)));
-        assertThat(sums(add(5))).as("after it was handed over").containsExactly(5L);
+        assertThat(sums(add(adder, 5))).as("after it was handed over").containsExactly(5L);
         node.hints.stored().remove(A, REPLICA, versions(node.hintsFor(A)));
 
         node.hints.storeHint(A, REPLICA, bytes("n"), first.record(), first.announced());
-        assertThat(sums(add(6))).containsExactly(3L, 6L);
+        assertThat(sums(add(adder, 6))).containsExactly(3L, 6L);
     }
 
-    private FallbackWriteStored add(long delta) {
-        return stored(node.hints.addToCounter(REPLICA, bytes("n"), Mutation.addition(delta, 0), 1, 0, List.of(A)));
+    private FallbackWriteStored add(FallbackAdder adder, long delta) {
+        return stored(adder.add(REPLICA, bytes("n"), Mutation.addition(delta, 0), 1, 0, List.of(A)));
     }
 
     private static List<Long> sums(FallbackWriteStored result) {

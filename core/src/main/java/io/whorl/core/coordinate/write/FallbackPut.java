@@ -156,13 +156,14 @@ final class FallbackPut implements LocalWrite {
         WritePlan plan = replication.plan();
         List<NodeId> targets = hintTargets(plan);
         FallbackWrite outcome = write instanceof AddMutation add
-                ? hints.addToCounter(
-                        params.replicaId(),
-                        params.key(),
-                        add,
-                        timestamp,
-                        shard.clock().lower(),
-                        targets)
+                ? shard.fallbackAdder()
+                        .add(
+                                params.replicaId(),
+                                params.key(),
+                                add,
+                                timestamp,
+                                shard.clock().lower(),
+                                targets)
                 : hints.write(params.replicaId(), params.key(), write, timestamp, targets, params.bucket());
         if (outcome instanceof FallbackWriteRejected rejected) {
             String reason = "this node rejected the hint with " + rejected.reason() + " (" + rejected.detail() + ")";

@@ -53,8 +53,8 @@ public final class CounterPut extends DependentPut {
     public void change() {
         Record before = current();
         DotSet granted = claims.take(params);
-        LocalWriteResult stored =
-                replica.add(params.key(), add.isOrderedAdd() ? order(before) : add, minTimestamp, read, granted);
+        LocalWriteResult stored = new CounterWriter(replica, shard.bugs())
+                .add(params.key(), add.isOrderedAdd() ? order(before) : add, minTimestamp, read, granted);
         written = Optional.of(stored);
         updates.fences().onAdded(params, before, stored, valueOf(stored));
     }

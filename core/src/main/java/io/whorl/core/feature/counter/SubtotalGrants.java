@@ -78,7 +78,8 @@ public final class SubtotalGrants {
                 || layout.formerReplicas().stream().anyMatch(former -> former.partition() == id.partition())) {
             return List.of();
         }
-        return StorageFailure.getUnlessQuarantined(() -> replica.foreignSubtotals(key), failure -> List.of());
+        return StorageFailure.getUnlessQuarantined(
+                () -> new CounterWriter(replica, shard.bugs()).foreignSubtotals(key), failure -> List.of());
     }
 
     /**
@@ -93,7 +94,8 @@ public final class SubtotalGrants {
         DotSet ofEndedActors = read.siblingDots()
                 .only(actor -> nodes.stream().noneMatch(node -> incarnationOf(node) == actor.incarnation()));
         return replica.seen().containsAll(ofEndedActors)
-                || replica.foreignSubtotals(key).stream().noneMatch(Subtotal::isOfFold);
+                || new CounterWriter(replica, shard.bugs())
+                        .foreignSubtotals(key).stream().noneMatch(Subtotal::isOfFold);
     }
 
     /** Returns false for the counters of a node that is not a member. No fold has asked that node what it still holds. */

@@ -35,8 +35,11 @@ public final class TouchPut extends ConditionalPut {
 
     @Override
     protected void writeIfUnchanged() {
-        written = replica.touch(params.key(), touch, read);
-        conflict = written.isPresent() ? Optional.empty() : Optional.of(replica.joined(params.key(), read));
+        TouchWriter writer = new TouchWriter(replica, shard.bugs());
+        written = replica.steps().stageRequest(() -> writer.touch(params.key(), touch, read));
+        conflict = written.isPresent()
+                ? Optional.empty()
+                : Optional.of(replica.current(params.key()).join(read.record()));
     }
 
     @Override

@@ -1,8 +1,14 @@
-package io.whorl.core.replica;
+package io.whorl.core.feature.counter;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.replica.DotGenerator;
+import io.whorl.core.replica.LocalWriteResult;
+import io.whorl.core.replica.QuorumRecord;
+import io.whorl.core.replica.RecordExcerpt;
+import io.whorl.core.replica.Replica;
+import io.whorl.core.replica.StepRunner;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.version.ActorRole;
@@ -35,18 +41,29 @@ final class CounterWriter {
      */
     private static final int MAX_SUBTOTALS = 16;
 
+    private final StepRunner steps;
     private final ReplicaStore store;
     private final DotGenerator dots;
     private final PlantedBugs bugs;
 
-    CounterWriter(ReplicaStore store, DotGenerator dots, PlantedBugs bugs) {
-        this.store = store;
-        this.dots = dots;
+    CounterWriter(Replica replica, PlantedBugs bugs) {
+        this.steps = replica.steps();
+        this.store = replica.store();
+        this.dots = replica.dots();
         this.bugs = bugs;
     }
 
-    /** Applies an add and stores the resulting record. */
+    /**
+     * Applies an add and stores the resulting record.
+     *
+     * @param read the result of the preceding quorum read
+     * @param granted the abandoned subtotals for which the add writes a carry
+     */
     LocalWriteResult add(byte[] key, AddMutation write, long timestamp, QuorumRecord read, DotSet granted) {
+        return steps.stageRequest(() -> apply(key, write, timestamp, read, granted));
+    }
+
+    private LocalWriteResult apply(byte[] key, AddMutation write, long timestamp, QuorumRecord read, DotSet granted) {
         Record stored = store.records().get(key);
         Record filled = stored.fill(store.seen());
         WriteBatch batch = new WriteBatch();
@@ -113,8 +130,13 @@ final class CounterWriter {
         return CounterAdd.unconfirmed(current, continued, origin, write, timestamp, read.readAt());
     }
 
-    /** See {@link Replica#foreignSubtotals}. A fallback node may continue its subtotal until its actor is retired. */
+    /** Returns the subtotals of a counter that neither this replica nor a fallback node can continue, as of the staged steps. */
     List<Sibling> foreignSubtotals(byte[] key) {
+        return steps.peek(() -> findForeign(key));
+    }
+
+    /** A fallback node may continue its subtotal until its actor is retired. */
+    private List<Sibling> findForeign(byte[] key) {
         Record stored = store.records().get(key);
         long origin = store.storedOrigin();
         List<Sibling> foreign = new ArrayList<>(stored.newestFirst());

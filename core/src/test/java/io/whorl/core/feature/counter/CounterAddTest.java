@@ -1,4 +1,4 @@
-package io.whorl.core.coordinate.write;
+package io.whorl.core.feature.counter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,10 +1,14 @@
-package io.whorl.core.replica;
+package io.whorl.core.feature.expiry;
 
 import io.whorl.api.Conflicts;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Mutation.TouchMutation;
-import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.replica.DotGenerator;
+import io.whorl.core.replica.LocalWriteResult;
+import io.whorl.core.replica.QuorumRecord;
+import io.whorl.core.replica.RecordExcerpt;
+import io.whorl.core.replica.Replica;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
@@ -20,28 +24,23 @@ import java.util.Optional;
  * copies of a value, so that a concurrent delete can remove them.
  */
 final class TouchWriter {
-    private final BucketDefinition bucket;
+    private final Replica replica;
     private final ReplicaStore store;
     private final DotGenerator dots;
-    private final RecentMerges recentMerges;
     private final PlantedBugs bugs;
 
-    TouchWriter(
-            BucketDefinition bucket,
-            ReplicaStore store,
-            DotGenerator dots,
-            RecentMerges recentMerges,
-            PlantedBugs bugs) {
-        this.bucket = bucket;
-        this.store = store;
-        this.dots = dots;
-        this.recentMerges = recentMerges;
+    TouchWriter(Replica replica, PlantedBugs bugs) {
+        this.replica = replica;
+        this.store = replica.store();
+        this.dots = replica.dots();
         this.bugs = bugs;
     }
 
     /**
      * Writes a touch. Returns empty if the touched value is not among the key's current values, or if it has a sibling
-     * although the caller has taken it for the only value.
+     * although the caller has taken it for the only value. Must run as a step of the replica.
+     *
+     * @param read the result of the preceding quorum read
      */
     Optional<LocalWriteResult> touch(byte[] key, TouchMutation write, QuorumRecord read) {
         Record stored = store.records().get(key);
@@ -60,14 +59,9 @@ final class TouchWriter {
         Record next = filled.put(context, dot, touched.get().value(), timestamp, write.expiry());
         DotSet newSeen = store.seen().add(dot);
         Record stripped = store.commit(key, stored, next, dot, newSeen);
-        recentMerges.rememberWrite(key, filled, context, next);
+        replica.recentMerges().rememberWrite(key, filled, context, next);
         dots.markIssued();
         return Optional.of(new LocalWriteResult(dot, new RecordExcerpt(stripped, newSeen.bases()), context.add(dot)));
-    }
-
-    /** Returns the key's record, filled and joined with that of the quorum. */
-    Record joined(byte[] key, QuorumRecord read) {
-        return store.records().get(key).fill(store.seen()).join(read.record());
     }
 
     /** The caller may have read only its nearest replica, and relies on the coordinator's read for the other values. */
@@ -80,7 +74,7 @@ final class TouchWriter {
     }
 
     private Optional<Sibling> current(Record record, Dot dot) {
-        boolean newestOnly = bucket.options().conflicts() == Conflicts.LAST_WRITE_WINS;
+        boolean newestOnly = replica.bucket().options().conflicts() == Conflicts.LAST_WRITE_WINS;
         return record.newestFirst().stream()
                 .limit(newestOnly ? 1 : Long.MAX_VALUE)
                 .filter(sibling -> sibling.dot().equals(dot))

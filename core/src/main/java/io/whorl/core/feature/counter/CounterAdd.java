@@ -1,4 +1,4 @@
-package io.whorl.core.replica;
+package io.whorl.core.feature.counter;
 
 import io.whorl.core.message.Mutation.AddMutation;
 import io.whorl.core.version.ByteReader;
@@ -22,7 +22,7 @@ import java.util.List;
  *     add decides the expiry
  * @param expiry the add's own expiry, or that of the counter if the add has none
  */
-public record CounterAdd(DotSet replaced, byte[] value, long timestamp, long expiry) {
+record CounterAdd(DotSet replaced, byte[] value, long timestamp, long expiry) {
 
     /**
      * Returns the add of a coordinator that has read the counter from a quorum. The add merges the coordinator's
@@ -34,7 +34,7 @@ public record CounterAdd(DotSet replaced, byte[] value, long timestamp, long exp
      * @param timestamp the lowest timestamp that the write may have
      * @param now the time at which the read began, in wall milliseconds
      */
-    public static CounterAdd confirmed(
+    static CounterAdd confirmed(
             Record current, List<Sibling> ownSubtotals, long origin, AddMutation write, long timestamp, long now) {
         List<Sibling> counted = CounterRestart.counted(current.newestFirst(), now);
         DotSetBuilder replaced = DotSet.builder();
@@ -64,7 +64,7 @@ public record CounterAdd(DotSet replaced, byte[] value, long timestamp, long exp
      * @param timestamp the lowest timestamp that the write may have
      * @param now the time in wall milliseconds
      */
-    public static CounterAdd unconfirmed(
+    static CounterAdd unconfirmed(
             Record current, Sibling continued, long origin, AddMutation write, long timestamp, long now) {
         List<Sibling> siblings = current.newestFirst();
         List<Sibling> counted = CounterRestart.counted(siblings, now);

@@ -1,0 +1,12 @@
+package io.whorl.core.handoff;
+
+import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
+import java.util.List;
+
+/** Coordinates an add to a counter on this node's hints, as {@link HintStore#write} does for a put. */
+public interface FallbackAdder {
+    /** @param now the time to compare an expiry with, in wall milliseconds */
+    FallbackWrite add(ReplicaId id, byte[] key, AddMutation write, long timestamp, long now, List<NodeId> targets);
+}
