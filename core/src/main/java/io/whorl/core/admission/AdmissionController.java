@@ -4,7 +4,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.AdmissionLimits;
 import io.whorl.core.coordinate.ReplicationLagThrottle;
 import io.whorl.core.coordinate.RequestFailures;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.spi.Lane;
 import java.util.concurrent.atomic.AtomicInteger;

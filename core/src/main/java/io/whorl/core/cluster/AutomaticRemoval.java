@@ -2,8 +2,8 @@ package io.whorl.core.cluster;
 
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.membership.LastCopyCheck;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.LivenessTable;
 import io.whorl.core.runtime.NodeContext;

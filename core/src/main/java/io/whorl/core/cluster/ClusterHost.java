@@ -3,7 +3,7 @@ package io.whorl.core.cluster;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.handoff.HintBudget;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;

@@ -1,7 +1,7 @@
 package io.whorl.core.cluster;
 
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;

@@ -1,8 +1,8 @@
 package io.whorl.core.cluster;
 
 import io.whorl.core.config.NodeOptions;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.runtime.NodeContext;

@@ -1,11 +1,11 @@
 package io.whorl.core.coordinate;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.GeneralFailure;
-import io.whorl.core.message.Failure.OverloadFailure;
-import io.whorl.core.message.Failure.SizeFailure;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Failure.GeneralFailure;
+import io.whorl.core.message.value.Failure.OverloadFailure;
+import io.whorl.core.message.value.Failure.SizeFailure;
 import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.meter.MemoryAccount.HeapShare;
 import io.whorl.core.quorum.QuorumVerdict;

@@ -1,7 +1,7 @@
 package io.whorl.core.coordinate;
 
-import io.whorl.core.message.Failure;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;

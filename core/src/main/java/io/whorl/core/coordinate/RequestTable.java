@@ -1,8 +1,8 @@
 package io.whorl.core.coordinate;
 
 import io.whorl.core.coordinate.RequestMap.NumberedRequest;
-import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.meter.DrainRate;
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Gauges;

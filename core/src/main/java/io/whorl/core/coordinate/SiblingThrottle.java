@@ -1,7 +1,7 @@
 package io.whorl.core.coordinate;
 
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.ByteKey;

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param timestamp the write's hybrid timestamp
  * @param conflict the coordinator's current record, filled, if the update was not applied; empty if the write was
  *     applied
- * @param total the counter's value after an add that {@linkplain io.whorl.core.message.Mutation.AddMutation#returnsTotal returns
+ * @param total the counter's value after an add that {@linkplain io.whorl.core.message.value.Mutation.AddMutation#returnsTotal returns
  *     it}; 0 for every other write
  */
 public record WriteResult(DotSet history, long timestamp, Optional<Record> conflict, long total) {

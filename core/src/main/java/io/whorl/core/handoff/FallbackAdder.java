@@ -1,6 +1,6 @@
 package io.whorl.core.handoff;
 
-import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.message.value.Mutation.AddMutation;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import java.util.List;

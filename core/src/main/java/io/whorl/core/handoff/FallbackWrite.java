@@ -1,6 +1,6 @@
 package io.whorl.core.handoff;
 
-import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;

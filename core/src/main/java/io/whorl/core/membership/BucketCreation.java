@@ -2,9 +2,9 @@ package io.whorl.core.membership;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;

@@ -1,10 +1,10 @@
 package io.whorl.core.membership;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.GeneralFailure;
-import io.whorl.core.message.Failure.OverloadFailure;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Failure.GeneralFailure;
+import io.whorl.core.message.value.Failure.OverloadFailure;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterChange.ChangeRejected;

@@ -1,8 +1,8 @@
 package io.whorl.core.membership;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.state.ClusterChange;

@@ -1,14 +1,14 @@
 package io.whorl.core.membership;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.RecoveryMessage;
 import io.whorl.core.message.RecoveryMessage.ProposeRecovery;
 import io.whorl.core.message.RecoveryMessage.RecoveryAgreed;
 import io.whorl.core.message.RecoveryMessage.RecoveryRejected;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;

@@ -2,11 +2,11 @@ package io.whorl.core.membership;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.ClusterMessage.DiscoverCluster;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;

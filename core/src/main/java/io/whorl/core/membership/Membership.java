@@ -2,15 +2,15 @@ package io.whorl.core.membership;
 
 import io.whorl.api.Outcome;
 import io.whorl.core.message.AgreementMessage;
-import io.whorl.core.message.Callback;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ChangeMessage.ChangeFailed;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.ClusterMessage.DiscoverCluster;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RecoveryMessage;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.Member;

@@ -1,9 +1,9 @@
 package io.whorl.core.membership;
 
 import io.whorl.core.congestion.Backoff;
-import io.whorl.core.message.Callback;
 import io.whorl.core.message.ClusterMessage;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
 import io.whorl.core.state.ClusterChange;

@@ -1,11 +1,11 @@
 package io.whorl.core.membership;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Callback;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.state.ClusterChange;

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.UnaryOperator;
 
 /**
- * The first entries that one partition has in a {@link CandidateRange}. They are only candidates for the result of a
+ * The first entries that one partition has in a {@code CandidateRange}. They are only candidates for the result of a
  * query, because the replica that lists one may have missed a later write.
  *
  * @param entries in the order of the scan

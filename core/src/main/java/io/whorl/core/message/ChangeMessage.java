@@ -1,5 +1,6 @@
 package io.whorl.core.message;
 
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 

@@ -1,5 +1,7 @@
 package io.whorl.core.message;
 
+import io.whorl.core.message.value.Urgency;
+
 /**
  * The messages between a client and a member. A client uses the cluster without being a node, and sends only calls. The
  * host encodes and interprets a call; core sees only its bytes.

@@ -1,6 +1,7 @@
 package io.whorl.core.message;
 
 import io.whorl.core.message.ReplicaMessage.KeyedRecord;
+import io.whorl.core.message.value.Urgency;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.Ring;

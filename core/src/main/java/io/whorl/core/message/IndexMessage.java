@@ -1,5 +1,8 @@
 package io.whorl.core.message;
 
+import io.whorl.core.message.value.CandidateRange;
+import io.whorl.core.message.value.RejectionReason;
+import io.whorl.core.message.value.Urgency;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.DotSet;
 import java.util.List;

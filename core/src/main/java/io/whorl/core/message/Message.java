@@ -1,5 +1,6 @@
 package io.whorl.core.message;
 
+import io.whorl.core.message.value.Urgency;
 import io.whorl.core.version.DotSet;
 import java.util.function.UnaryOperator;
 

@@ -2,6 +2,8 @@ package io.whorl.core.message;
 
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.ReplicaMessage.ReplicaRequest;
+import io.whorl.core.message.value.RejectionReason;
+import io.whorl.core.message.value.Urgency;
 import io.whorl.core.ring.ReplicaId;
 
 /**

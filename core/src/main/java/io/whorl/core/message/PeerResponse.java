@@ -1,6 +1,7 @@
 package io.whorl.core.message;
 
 import io.whorl.core.message.ReplicaMessage.ReplicaResponse;
+import io.whorl.core.message.value.Urgency;
 
 /**
  * A response to a request that this node sent. The node limits its own requests, and therefore the number of responses,

@@ -4,6 +4,7 @@ import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
+import io.whorl.core.message.value.Urgency;
 import io.whorl.core.ring.ReplicaId;
 import java.util.List;
 

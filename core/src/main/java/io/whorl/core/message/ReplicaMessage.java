@@ -1,5 +1,11 @@
 package io.whorl.core.message;
 
+import io.whorl.core.message.value.AcknowledgementContent;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.KeyedMutation;
+import io.whorl.core.message.value.Mutation;
+import io.whorl.core.message.value.RejectionReason;
+import io.whorl.core.message.value.Urgency;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;

@@ -1,9 +1,9 @@
 package io.whorl.core.node;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.ConnectionTable;
 import io.whorl.core.runtime.NodeContext;

@@ -1,9 +1,9 @@
 package io.whorl.core.node;
 
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
 

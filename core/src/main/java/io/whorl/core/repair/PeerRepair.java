@@ -2,10 +2,10 @@ package io.whorl.core.repair;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.repair.pacing.CatchUpLimiter;
 import io.whorl.core.repair.pacing.RepairRateLimiter;

@@ -1,8 +1,8 @@
 package io.whorl.core.replica;
 
-import io.whorl.core.message.KeyedMutation;
-import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.KeyedMutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.version.ByteKey;

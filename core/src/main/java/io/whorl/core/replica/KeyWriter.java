@@ -3,7 +3,7 @@ package io.whorl.core.replica;
 import io.whorl.api.Conflicts;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.version.Dot;

@@ -6,7 +6,7 @@ package io.whorl.core.replica;
  * @param changed whether the merge changed the stored data
  * @param concurrent the key's record at the time when the replica first learned of the announced write, if that record is
  *     known and has concurrent siblings; or the record that the coordinator requested with a
- *     {@link io.whorl.core.message.AcknowledgementContent}; otherwise null
+ *     {@link io.whorl.core.message.value.AcknowledgementContent}; otherwise null
  */
 public record MergeResult(boolean changed, RecordExcerpt concurrent) {
     static final MergeResult UNCHANGED = new MergeResult(false, null);

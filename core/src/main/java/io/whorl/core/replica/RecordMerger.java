@@ -2,8 +2,8 @@ package io.whorl.core.replica;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.AcknowledgementContent;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.seen.UnsettledStreams;

@@ -6,7 +6,7 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.TimestampSource;
-import io.whorl.core.message.Callback;
+import io.whorl.core.message.value.Callback;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Move;

@@ -3,9 +3,9 @@ package io.whorl.core.request;
 import io.whorl.core.feature.register.RegisterCommand;
 import io.whorl.core.feature.register.RegisterOperation;
 import io.whorl.core.feature.register.RegisterResult;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.ReplicaId;
 
 /**

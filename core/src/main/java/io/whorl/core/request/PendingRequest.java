@@ -3,8 +3,8 @@ package io.whorl.core.request;
 import io.whorl.core.admission.InboxRequest;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.DeadlineClock;
-import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 

@@ -10,7 +10,7 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.feature.counter.SubtotalClaims;
 import io.whorl.core.feature.index.QueryQueue;
 import io.whorl.core.feature.order.UpdateOrder;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 

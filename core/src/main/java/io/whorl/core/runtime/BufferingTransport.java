@@ -2,7 +2,7 @@ package io.whorl.core.runtime;
 
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
-import io.whorl.core.message.Urgency;
+import io.whorl.core.message.value.Urgency;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;

@@ -8,7 +8,7 @@ import io.whorl.core.message.ProbeMessage.LaneProbe;
 import io.whorl.core.message.ProbeMessage.LaneProbeResponse;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.ReplicaMessage;
-import io.whorl.core.message.Urgency;
+import io.whorl.core.message.value.Urgency;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.SendResult;

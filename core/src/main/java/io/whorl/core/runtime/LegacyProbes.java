@@ -4,8 +4,8 @@ import io.whorl.core.message.Message;
 import io.whorl.core.message.ProbeMessage;
 import io.whorl.core.message.ProbeMessage.LaneProbe;
 import io.whorl.core.message.ProbeMessage.LaneProbeResponse;
-import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.RejectionReason;
 import java.util.Arrays;
 import java.util.BitSet;
 

@@ -1,6 +1,6 @@
 package io.whorl.core.runtime;
 
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.read.ReadAccess;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.PeerRequest;
-import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;

@@ -1,6 +1,6 @@
 package io.whorl.core.spi;
 
-import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import java.util.function.Consumer;
 import java.util.function.Function;

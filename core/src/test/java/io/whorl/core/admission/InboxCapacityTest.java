@@ -8,7 +8,7 @@ import io.whorl.core.config.InboxLimits;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.testing.RecordingCallback;

@@ -7,7 +7,7 @@ import io.whorl.api.Conflicts;
 import io.whorl.api.Quorums;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.config.NodeOptions;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.spi.Space;
 import io.whorl.core.testing.RecordingCallback;

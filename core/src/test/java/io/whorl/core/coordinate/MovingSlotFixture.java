@@ -4,7 +4,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Quorums;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.config.NodeOptions;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Quorums;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.HintMessage.StoreHint;
-import io.whorl.core.message.Mutation;
-import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Failure.GeneralFailure;
+import io.whorl.core.message.value.Mutation;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;

@@ -3,8 +3,8 @@ package io.whorl.core.coordinate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.coordinate.RequestMap.NumberedRequest;
-import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
 import java.util.ArrayList;

@@ -3,9 +3,9 @@ package io.whorl.core.coordinate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.Actor;

@@ -3,9 +3,9 @@ package io.whorl.core.coordinate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.testing.RecordingCallback;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Quorums;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.MoveMessage;
-import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.state.RebalanceProgress;
 import io.whorl.core.testing.RecordingCallback;

@@ -14,7 +14,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.handoff.FallbackWrite.FallbackWriteRejected;
-import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.StorageException;

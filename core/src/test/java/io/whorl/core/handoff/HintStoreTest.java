@@ -21,7 +21,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.feature.counter.FallbackSubtotals;
 import io.whorl.core.handoff.FallbackWrite.FallbackWriteStored;
 import io.whorl.core.message.HintMessage.Hint;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.BrokenInvariantException;

@@ -3,10 +3,10 @@ package io.whorl.core.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.GeneralFailure;
-import io.whorl.core.message.Failure.OverloadFailure;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Failure.GeneralFailure;
+import io.whorl.core.message.value.Failure.OverloadFailure;
 import org.junit.jupiter.api.Test;
 
 class ChangeFailuresTest {

@@ -6,7 +6,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ClusterMessage;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.message.ClusterMessage;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.testing.RecordingCallback;

@@ -3,6 +3,7 @@ package io.whorl.core.message;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.message.HintMessage.StoreHint;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.Actor;

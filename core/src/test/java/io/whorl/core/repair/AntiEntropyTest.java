@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
-import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.shard.ReplicaSnapshot;
 import io.whorl.core.spi.Space;

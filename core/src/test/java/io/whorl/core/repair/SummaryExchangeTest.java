@@ -2,11 +2,11 @@ package io.whorl.core.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.core.message.Mutation;
-import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
+import io.whorl.core.message.value.Mutation;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.repair.RepairTestCluster.RepairTestNode;
 import io.whorl.core.repair.RepairTestCluster.SentRepairMessage;

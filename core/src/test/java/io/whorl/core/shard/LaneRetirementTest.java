@@ -7,7 +7,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.handoff.HintOptions;
 import io.whorl.core.handoff.HintStore;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;

@@ -3,7 +3,7 @@ package io.whorl.core.spi;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.feature.expiry.ExpirySweeper;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.StreamPages;

@@ -1,7 +1,7 @@
 package io.whorl.core.testing;
 
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 
 /** A callback that records the outcome of a request. A second completion fails the test. */
 public final class RecordingCallback<T> implements Callback<T> {

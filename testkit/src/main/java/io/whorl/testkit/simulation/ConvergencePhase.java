@@ -2,9 +2,9 @@ package io.whorl.testkit.simulation;
 
 import io.whorl.api.Conflicts;
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.EffectiveQuorums;
 import io.whorl.core.ring.KeyHash;

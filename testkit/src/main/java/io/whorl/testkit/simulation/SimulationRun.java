@@ -2,8 +2,8 @@ package io.whorl.testkit.simulation;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.config.Config;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;

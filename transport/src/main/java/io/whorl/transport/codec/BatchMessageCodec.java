@@ -1,11 +1,11 @@
 package io.whorl.transport.codec;
 
 import com.google.protobuf.ByteString;
-import io.whorl.core.message.KeyedMutation;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.ReplicaMessage.AcknowledgeAll;
 import io.whorl.core.message.ReplicaMessage.ForwardAll;
 import io.whorl.core.message.ReplicaMessage.ReplicateAll;
+import io.whorl.core.message.value.KeyedMutation;
 import io.whorl.transport.wire.Wire;
 import io.whorl.transport.wire.Wire.Envelope.MessageCase;
 import java.util.ArrayList;

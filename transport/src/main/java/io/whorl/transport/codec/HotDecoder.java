@@ -1,10 +1,8 @@
 package io.whorl.transport.codec;
 
-import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
-import io.whorl.core.message.Mutation;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.RepairMessage.SeenSetDelta;
 import io.whorl.core.message.RepairMessage.Summary;
@@ -16,6 +14,8 @@ import io.whorl.core.message.ReplicaMessage.ForwardDone;
 import io.whorl.core.message.ReplicaMessage.Read;
 import io.whorl.core.message.ReplicaMessage.ReadResponse;
 import io.whorl.core.message.ReplicaMessage.Replicate;
+import io.whorl.core.message.value.AcknowledgementContent;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.Dot;

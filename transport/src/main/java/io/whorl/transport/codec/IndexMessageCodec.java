@@ -2,10 +2,10 @@ package io.whorl.transport.codec;
 
 import com.google.protobuf.ByteString;
 import io.whorl.core.message.CandidatePage;
-import io.whorl.core.message.CandidateRange;
 import io.whorl.core.message.IndexMessage.RejectedPartition;
 import io.whorl.core.message.IndexMessage.ScanIndex;
 import io.whorl.core.message.IndexMessage.ScanIndexResponse;
+import io.whorl.core.message.value.CandidateRange;
 import io.whorl.core.ring.Ring;
 import io.whorl.transport.wire.Wire;
 import io.whorl.transport.wire.Wire.Envelope.MessageCase;

@@ -1,7 +1,5 @@
 package io.whorl.transport.codec;
 
-import io.whorl.core.message.AcknowledgementContent;
-import io.whorl.core.message.RejectionReason;
 import io.whorl.core.message.ReplicaMessage.Acknowledge;
 import io.whorl.core.message.ReplicaMessage.Forward;
 import io.whorl.core.message.ReplicaMessage.ForwardDone;
@@ -18,6 +16,8 @@ import io.whorl.core.message.TransferMessage.Pull;
 import io.whorl.core.message.TransferMessage.PullResponse;
 import io.whorl.core.message.TransferMessage.Stream;
 import io.whorl.core.message.TransferMessage.StreamResponse;
+import io.whorl.core.message.value.AcknowledgementContent;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.DotSet;
 import io.whorl.transport.wire.Wire;

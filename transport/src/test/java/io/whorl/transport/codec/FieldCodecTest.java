@@ -2,7 +2,7 @@ package io.whorl.transport.codec;
 
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.transport.wire.Wire;

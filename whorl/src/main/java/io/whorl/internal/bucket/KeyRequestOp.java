@@ -2,7 +2,7 @@ package io.whorl.internal.bucket;
 
 import io.whorl.api.CodecException;
 import io.whorl.core.coordinate.CoordinatorOptions;
-import io.whorl.core.message.Callback;
+import io.whorl.core.message.value.Callback;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.internal.request.OpCompletion;

@@ -9,7 +9,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bucket.KeyList;

@@ -1,8 +1,8 @@
 package io.whorl.internal.call;
 
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.WireFailure;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.WireFailure;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;

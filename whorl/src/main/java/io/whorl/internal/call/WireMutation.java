@@ -1,12 +1,12 @@
 package io.whorl.internal.call;
 
-import io.whorl.core.message.Mutation;
-import io.whorl.core.message.Mutation.AddMutation;
-import io.whorl.core.message.Mutation.ConditionalDelete;
-import io.whorl.core.message.Mutation.DeleteMutation;
-import io.whorl.core.message.Mutation.PutMutation;
-import io.whorl.core.message.Mutation.TouchMutation;
-import io.whorl.core.message.Mutation.UpdateMutation;
+import io.whorl.core.message.value.Mutation;
+import io.whorl.core.message.value.Mutation.AddMutation;
+import io.whorl.core.message.value.Mutation.ConditionalDelete;
+import io.whorl.core.message.value.Mutation.DeleteMutation;
+import io.whorl.core.message.value.Mutation.PutMutation;
+import io.whorl.core.message.value.Mutation.TouchMutation;
+import io.whorl.core.message.value.Mutation.UpdateMutation;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;

@@ -1,9 +1,9 @@
 package io.whorl.internal.call;
 
-import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
 import io.whorl.core.message.FollowMessage.FollowResult.FollowStatus;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.value.Failure.FailureType;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;

@@ -7,7 +7,7 @@ import io.whorl.api.NodeClosedException;
 import io.whorl.api.OverloadedException;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.WhorlException;
-import io.whorl.core.message.Callback;
+import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.OptionDifferences;
 import io.whorl.core.state.ClusterState;

@@ -6,7 +6,7 @@ import io.whorl.core.feature.changes.ChangeListener;
 import io.whorl.core.feature.changes.FollowPosition;
 import io.whorl.core.feature.changes.KeyChange;
 import io.whorl.core.feature.changes.ListingCause;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.version.DotSet;
 import io.whorl.internal.feed.FollowedBucket;
 import io.whorl.internal.platform.Platform;

@@ -1,7 +1,7 @@
 package io.whorl.internal.client;
 
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.message.Callback;
+import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.state.ClusterState;

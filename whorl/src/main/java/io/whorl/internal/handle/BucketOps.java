@@ -6,7 +6,7 @@ import io.whorl.api.RequestKind;
 import io.whorl.api.Versioned;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.request.KeyRequest.ExplainRequest;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.internal.bucket.BucketView;

@@ -4,7 +4,7 @@ import io.whorl.api.KeyReport;
 import io.whorl.api.RequestKind;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.request.KeyRequest.ReadRequest;
 import io.whorl.core.request.KeyRequest.WriteRequest;
 import io.whorl.core.version.Subtotal;

@@ -1,7 +1,7 @@
 package io.whorl.internal.index;
 
 import io.whorl.core.message.CandidatePage;
-import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.value.CandidateRange;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;

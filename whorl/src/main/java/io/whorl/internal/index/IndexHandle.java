@@ -9,7 +9,7 @@ import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.Scan;
 import io.whorl.api.WhorlException;
 import io.whorl.core.congestion.Backoff;
-import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.value.CandidateRange;
 import io.whorl.core.store.field.TermCodec;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.TransientFailures;

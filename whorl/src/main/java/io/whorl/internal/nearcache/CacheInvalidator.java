@@ -8,7 +8,7 @@ import io.whorl.core.feature.changes.FollowScope;
 import io.whorl.core.feature.changes.FollowScope.ListingContent;
 import io.whorl.core.feature.changes.KeyChange;
 import io.whorl.core.feature.changes.ListingCause;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Failure;
 import io.whorl.internal.feed.ChangeFeed;
 import io.whorl.internal.feed.FollowedBucket;
 import io.whorl.internal.feed.ImmutableTypes;

@@ -2,9 +2,9 @@ package io.whorl.internal.nearcache;
 
 import io.whorl.api.Codec;
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.KeyedMutation;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.KeyedMutation;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.request.KeyRequest.BatchRequest;
 import io.whorl.core.request.KeyRequest.ReadRequest;

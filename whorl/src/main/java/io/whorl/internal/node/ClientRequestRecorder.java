@@ -1,9 +1,9 @@
 package io.whorl.internal.node;
 
 import io.whorl.api.RequestKind;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.internal.call.DataCall;
 import io.whorl.internal.request.FailureTranslator;
 import io.whorl.internal.request.RequestRecorder;

@@ -4,8 +4,8 @@ import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestTimedOutException;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.internal.platform.Platform;
 import java.util.function.BooleanSupplier;
 

@@ -1,8 +1,8 @@
 package io.whorl.internal.request;
 
 import io.whorl.core.coordinate.RequestFailures;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.meter.MemoryAccount;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.platform.WorkerPool;

@@ -13,11 +13,11 @@ import io.whorl.api.StorageFailureException;
 import io.whorl.api.StorageFullException;
 import io.whorl.api.ValueTooLargeException;
 import io.whorl.api.WhorlException;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.GeneralFailure;
-import io.whorl.core.message.Failure.OverloadFailure;
-import io.whorl.core.message.Failure.SizeFailure;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Failure.GeneralFailure;
+import io.whorl.core.message.value.Failure.OverloadFailure;
+import io.whorl.core.message.value.Failure.SizeFailure;
 import java.time.Duration;
 
 /** Translates between the protocol's failures, which are values, and the exceptions of the API. */

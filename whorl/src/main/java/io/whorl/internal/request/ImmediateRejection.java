@@ -1,7 +1,7 @@
 package io.whorl.internal.request;
 
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 
 /**
  * Delivers an immediate rejection directly, instead of on the callback executor, where it would queue behind the

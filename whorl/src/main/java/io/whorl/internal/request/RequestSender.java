@@ -1,6 +1,6 @@
 package io.whorl.internal.request;
 
-import io.whorl.core.message.Callback;
+import io.whorl.core.message.value.Callback;
 import io.whorl.core.request.Gateway;
 
 /**

@@ -1,7 +1,7 @@
 package io.whorl.internal.request;
 
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import java.util.function.Function;
 
 /**

@@ -4,7 +4,7 @@ import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.PartialFailureException;
 import io.whorl.api.WhorlException;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Failure.FailureType;
 
 /**
  * Applies {@link FailureType#isTransient} to exceptions. Whether a request may be repeated after an unknown outcome is a

@@ -1,8 +1,8 @@
 package io.whorl.internal.request;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import java.util.concurrent.CompletableFuture;
 
 /**

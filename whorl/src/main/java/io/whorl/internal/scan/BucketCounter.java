@@ -2,8 +2,8 @@ package io.whorl.internal.scan;
 
 import io.whorl.core.feature.scan.QuorumScan.ScanRange;
 import io.whorl.core.feature.scan.QuorumScan.ScanResult;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.request.Gateway;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestSender;

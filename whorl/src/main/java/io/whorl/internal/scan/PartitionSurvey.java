@@ -1,9 +1,9 @@
 package io.whorl.internal.scan;
 
-import io.whorl.core.message.Callback;
 import io.whorl.core.message.CandidatePage;
-import io.whorl.core.message.CandidateRange;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.CandidateRange;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest.CandidateRequest;
 import io.whorl.internal.bucket.BucketView;

@@ -5,7 +5,7 @@ import io.whorl.api.ReplicasFailedException;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;

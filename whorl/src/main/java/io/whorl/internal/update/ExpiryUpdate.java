@@ -3,7 +3,7 @@ package io.whorl.internal.update;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;

@@ -2,7 +2,7 @@ package io.whorl.internal.update;
 
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.internal.bucket.BucketView;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.whorl.internal.update;
 
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.ApplicationGuard;
 import io.whorl.internal.request.FailureTranslator;

@@ -1,6 +1,6 @@
 package io.whorl.internal.update;
 
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Failure;
 import io.whorl.internal.request.RequestSender;
 import java.util.function.Supplier;
 

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.internal.call.NodeCall.AcceptLossCall;

@@ -3,10 +3,10 @@ package io.whorl.internal.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Latencies;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
-import io.whorl.core.message.WireFailure;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.WireFailure;
 import io.whorl.core.state.ClusterState;
 import io.whorl.core.state.codec.ClusterStateCodec;
 import io.whorl.core.version.ActorRole;

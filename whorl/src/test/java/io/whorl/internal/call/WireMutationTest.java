@@ -2,8 +2,8 @@ package io.whorl.internal.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.core.message.Mutation;
-import io.whorl.core.message.Mutation.TouchMutation;
+import io.whorl.core.message.value.Mutation;
+import io.whorl.core.message.value.Mutation.TouchMutation;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;

@@ -3,9 +3,9 @@ package io.whorl.internal.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.coordinate.CoordinatorOptions;
-import io.whorl.core.message.Mutation;
-import io.whorl.core.message.Mutation.AddMutation;
-import io.whorl.core.message.Mutation.UpdateMutation;
+import io.whorl.core.message.value.Mutation;
+import io.whorl.core.message.value.Mutation.AddMutation;
+import io.whorl.core.message.value.Mutation.UpdateMutation;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.version.DotSet;

@@ -2,8 +2,8 @@ package io.whorl.internal.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.meter.MemoryAccount;
 import java.util.ArrayList;
 import java.util.List;

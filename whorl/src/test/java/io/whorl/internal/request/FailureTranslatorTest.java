@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.OverloadedException;
 import io.whorl.core.coordinate.RequestFailures;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Failure;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

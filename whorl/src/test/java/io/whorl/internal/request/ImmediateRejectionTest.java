@@ -3,9 +3,9 @@ package io.whorl.internal.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.OverloadFailure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.OverloadFailure;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.internal.lane.CombiningLaneGroup;
 import io.whorl.internal.platform.Platform;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.whorl.core.coordinate.read;
 
 import io.whorl.core.coordinate.ShardContext;
-import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.ReplicaId;
 

@@ -1,8 +1,8 @@
 package io.whorl.core.coordinate.write;
 
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import java.util.List;
 import java.util.Optional;
 

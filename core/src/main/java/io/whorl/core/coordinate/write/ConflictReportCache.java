@@ -1,7 +1,7 @@
 package io.whorl.core.coordinate.write;
 
-import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.AcknowledgementContent;
 import io.whorl.core.replica.BatchMergeResult;
 import io.whorl.core.replica.RecordExcerpt;
 import java.util.LinkedHashMap;

@@ -2,9 +2,9 @@ package io.whorl.core.coordinate.write;
 
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.message.CrossZoneMessage.DirectAcknowledge;
-import io.whorl.core.message.KeyedMutation;
-import io.whorl.core.message.Mutation;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.KeyedMutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.NodeId;
 import java.util.List;
 

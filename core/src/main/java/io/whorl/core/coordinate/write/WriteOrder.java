@@ -2,7 +2,7 @@ package io.whorl.core.coordinate.write;
 
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.message.Callback;
+import io.whorl.core.message.value.Callback;
 import io.whorl.core.replica.Replica;
 import java.util.List;
 

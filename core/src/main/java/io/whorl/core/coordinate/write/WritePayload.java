@@ -1,8 +1,8 @@
 package io.whorl.core.coordinate.write;
 
 import io.whorl.core.coordinate.RequestParameters;
-import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.AcknowledgementContent;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.LocalWriteResult;
 import io.whorl.core.replica.RecordExcerpt;

@@ -35,7 +35,7 @@
  *       {@link io.whorl.core.coordinate.write.ConflictReportCache} makes both carry the same report.
  * </ul>
  *
- * <p>A touch and a removal ask for other records; see {@link io.whorl.core.message.AcknowledgementContent}.
+ * <p>A touch and a removal ask for other records; see {@link io.whorl.core.message.value.AcknowledgementContent}.
  *
  * <h3>What the coordinator does</h3>
  *

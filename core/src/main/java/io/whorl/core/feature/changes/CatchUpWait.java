@@ -1,13 +1,13 @@
 package io.whorl.core.feature.changes;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.GeneralFailure;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.FollowMessage.FollowResult.FollowStatus;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.version.DotSet;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.whorl.core.feature.changes;
 
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Failure;
 import java.util.List;
 
 /**

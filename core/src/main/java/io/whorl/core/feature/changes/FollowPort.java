@@ -1,8 +1,8 @@
 package io.whorl.core.feature.changes;
 
-import io.whorl.core.message.Callback;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
+import io.whorl.core.message.value.Callback;
 
 /** Sends a follower's queries for one bucket, through the node in this process or through a client's connection. */
 public interface FollowPort {

@@ -6,7 +6,7 @@ import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.FollowMessage.FollowResult.FollowStatus;
 import io.whorl.core.message.FollowMessage.FollowSource;
-import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;

@@ -1,10 +1,10 @@
 package io.whorl.core.feature.changes;
 
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.FollowMessage.FollowSource;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import java.util.BitSet;

@@ -1,6 +1,6 @@
 package io.whorl.core.feature.counter;
 
-import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.message.value.Mutation.AddMutation;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.CounterRestart;
 import io.whorl.core.version.DotSet;

@@ -7,7 +7,7 @@ import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.feature.order.PriorRead;
 import io.whorl.core.feature.order.UpdateOrder;
 import io.whorl.core.feature.order.WritePause;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.replica.QuorumRecord;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.RetirementState;

@@ -2,7 +2,7 @@ package io.whorl.core.feature.counter;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.message.value.Mutation.AddMutation;
 import io.whorl.core.replica.DotGenerator;
 import io.whorl.core.replica.LocalWriteResult;
 import io.whorl.core.replica.QuorumRecord;

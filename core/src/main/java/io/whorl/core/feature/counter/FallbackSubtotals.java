@@ -4,7 +4,7 @@ import io.whorl.core.handoff.FallbackAdder;
 import io.whorl.core.handoff.FallbackWrite;
 import io.whorl.core.handoff.FallbackWrite.FallbackWriteStored;
 import io.whorl.core.handoff.HintStore;
-import io.whorl.core.message.Mutation.AddMutation;
+import io.whorl.core.message.value.Mutation.AddMutation;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.ByteKey;

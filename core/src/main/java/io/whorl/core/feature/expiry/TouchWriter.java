@@ -3,7 +3,7 @@ package io.whorl.core.feature.expiry;
 import io.whorl.api.Conflicts;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.Mutation.TouchMutation;
+import io.whorl.core.message.value.Mutation.TouchMutation;
 import io.whorl.core.replica.DotGenerator;
 import io.whorl.core.replica.LocalWriteResult;
 import io.whorl.core.replica.QuorumRecord;

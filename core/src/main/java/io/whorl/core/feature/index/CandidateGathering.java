@@ -1,8 +1,8 @@
 package io.whorl.core.feature.index;
 
-import io.whorl.core.message.Callback;
 import io.whorl.core.message.CandidatePage;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

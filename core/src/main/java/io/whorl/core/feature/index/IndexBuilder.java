@@ -1,6 +1,6 @@
 package io.whorl.core.feature.index;
 
-import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.value.CandidateRange;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Gauges;

@@ -3,7 +3,7 @@ package io.whorl.core.feature.index;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.IndexMessage;
-import io.whorl.core.message.RejectionReason;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.spi.Lane;
 import java.util.ArrayDeque;

@@ -7,7 +7,7 @@ import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.write.ForwardedWrite;
 import io.whorl.core.coordinate.write.WriteForwarder;
-import io.whorl.core.message.Callback;
+import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,9 +7,9 @@ import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.WaitingRequest;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.state.ClusterState;
 import java.util.function.Consumer;
 

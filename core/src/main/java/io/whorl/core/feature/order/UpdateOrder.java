@@ -8,7 +8,7 @@ import io.whorl.core.coordinate.write.ForwardedWrite;
 import io.whorl.core.coordinate.write.WriteForwarder;
 import io.whorl.core.coordinate.write.WriteOrder;
 import io.whorl.core.coordinate.write.WriteStep;
-import io.whorl.core.message.Callback;
+import io.whorl.core.message.value.Callback;
 import io.whorl.core.replica.Replica;
 import java.util.List;
 

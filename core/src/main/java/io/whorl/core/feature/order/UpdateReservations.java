@@ -2,7 +2,7 @@ package io.whorl.core.feature.order;
 
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.ByteKey;
 import java.util.LinkedHashMap;

@@ -6,10 +6,10 @@ import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.WaitingRequest;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Mutation;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 

@@ -1,8 +1,8 @@
 package io.whorl.core.feature.register;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
 import java.nio.ByteBuffer;
 
 /**

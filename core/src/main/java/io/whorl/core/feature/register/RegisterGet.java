@@ -1,12 +1,12 @@
 package io.whorl.core.feature.register;
 
-import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaStatus;
 import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
+import io.whorl.core.message.value.Callback;
 
 /**
  * Coordinates a read of a register, on any node. If a majority of the replicas has the same record, that record is the

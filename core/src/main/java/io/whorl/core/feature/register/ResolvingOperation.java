@@ -1,8 +1,8 @@
 package io.whorl.core.feature.register;
 
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 
 /**
  * An operation on a register whose caller must never see an intent. If the operation finds one, it has the intent

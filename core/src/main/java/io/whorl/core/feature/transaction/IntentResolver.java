@@ -5,9 +5,9 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.feature.transaction.TransactionContext.ReadMode;
 import io.whorl.core.feature.transaction.TransactionDecider.Decision;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.GeneralFailure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.meter.Counter;
 
 /**

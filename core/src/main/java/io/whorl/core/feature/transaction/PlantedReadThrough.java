@@ -4,7 +4,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.feature.transaction.TransactionContext.ReadMode;
 import io.whorl.core.feature.transaction.TransactionRecord.TransactionStatus;
-import io.whorl.core.message.Callback;
+import io.whorl.core.message.value.Callback;
 
 /** The faulty read of {@link PlantedBug#READ_THROUGH_PENDING}. Never used outside tests. */
 final class PlantedReadThrough {

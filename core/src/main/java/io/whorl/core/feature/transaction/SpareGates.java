@@ -1,8 +1,8 @@
 package io.whorl.core.feature.transaction;
 
 import io.whorl.core.feature.transaction.TransactionContext.ReadMode;
-import io.whorl.core.message.Failure;
 import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.TransactionBucket;
 import java.util.List;
 import java.util.Optional;

@@ -2,9 +2,9 @@ package io.whorl.core.feature.transaction;
 
 import io.whorl.api.Outcome;
 import io.whorl.core.feature.register.RegisterResult;
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.message.value.Failure.FailureType;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

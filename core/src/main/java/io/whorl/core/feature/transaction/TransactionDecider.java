@@ -7,7 +7,7 @@ import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.feature.transaction.TransactionContext.ReadMode;
 import io.whorl.core.feature.transaction.TransactionRecord.TransactionStatus;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.meter.Counter;
 import java.util.function.Consumer;
 

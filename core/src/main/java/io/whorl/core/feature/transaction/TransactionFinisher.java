@@ -6,7 +6,7 @@ import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.feature.transaction.TransactionContext.ReadMode;
 import io.whorl.core.feature.transaction.TransactionDecider.Decision;
 import io.whorl.core.feature.transaction.TransactionRecord.ExpectedRegister;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Failure.FailureType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package io.whorl.core.store.index;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.CandidatePage;
-import io.whorl.core.message.CandidateRange;
+import io.whorl.core.message.value.CandidateRange;
 import io.whorl.core.ring.IndexDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;

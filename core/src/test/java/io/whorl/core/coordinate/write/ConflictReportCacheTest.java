@@ -2,8 +2,8 @@ package io.whorl.core.coordinate.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.ReplicaMessage.Replicate;
+import io.whorl.core.message.value.AcknowledgementContent;
 import io.whorl.core.replica.RecordExcerpt;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.Actor;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.feature.changes.FollowScope.ListingContent;
-import io.whorl.core.message.Failure.FailureType;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;

@@ -1,8 +1,8 @@
 package io.whorl.core.feature.register;
 
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.Callback;
 import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Lane;

@@ -4,7 +4,7 @@ import static io.whorl.races.Race.require;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;

@@ -1,10 +1,10 @@
 package io.whorl.testkit.simulation.checks;
 
-import io.whorl.core.message.AcknowledgementContent;
 import io.whorl.core.message.CrossZoneMessage.CrossZoneReplicate;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.AcknowledgementContent;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;

@@ -1,6 +1,6 @@
 package io.whorl.testkit.simulation.clients;
 
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.checks.ClientRequest;
 import io.whorl.testkit.simulation.checks.WriteEvent;

@@ -2,7 +2,7 @@ package io.whorl.testkit.simulation.clients;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.version.DotSet;
 import io.whorl.testkit.simulation.SimulationOptions;

@@ -2,7 +2,7 @@ package io.whorl.testkit.simulation.clients;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.checks.ClientRequest;

@@ -2,7 +2,7 @@ package io.whorl.testkit.simulation.clients;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.message.Mutation;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
 import io.whorl.testkit.simulation.Checker;

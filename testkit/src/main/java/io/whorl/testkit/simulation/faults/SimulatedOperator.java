@@ -1,7 +1,7 @@
 package io.whorl.testkit.simulation.faults;
 
-import io.whorl.core.message.Callback;
-import io.whorl.core.message.Failure;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.state.ClusterChange;
 import io.whorl.core.state.ClusterState;
 import io.whorl.testkit.simulation.world.HostRegistry;

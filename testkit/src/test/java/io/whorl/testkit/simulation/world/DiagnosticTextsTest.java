@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.ClusterMessage.DiscoverCluster;
-import io.whorl.core.message.Failure;
 import io.whorl.core.message.Message;
+import io.whorl.core.message.value.Failure;
 import java.lang.reflect.RecordComponent;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package io.whorl.core.message;
+package io.whorl.core.message.value;
 
 /**
  * The priority of a message from a peer. When a lane falls behind, it sheds the least urgent messages first, so that
@@ -31,7 +31,7 @@ public enum Urgency {
      * Returns the urgency of a message that carries a record. A record without a timeout has no waiting caller, and
      * counts as repair.
      */
-    static Urgency ofRecord(long timeoutNanos) {
+    public static Urgency ofRecord(long timeoutNanos) {
         return timeoutNanos == 0 ? REPAIR : CALLER;
     }
 }

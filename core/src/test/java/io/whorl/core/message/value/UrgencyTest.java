@@ -1,7 +1,8 @@
-package io.whorl.core.message;
+package io.whorl.core.message.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;

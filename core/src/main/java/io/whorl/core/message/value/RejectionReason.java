@@ -1,4 +1,4 @@
-package io.whorl.core.message;
+package io.whorl.core.message.value;
 
 /** The reason why a node rejects a request. A rejected request has changed nothing. */
 public enum RejectionReason {

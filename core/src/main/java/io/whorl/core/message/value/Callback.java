@@ -1,4 +1,4 @@
-package io.whorl.core.message;
+package io.whorl.core.message.value;
 
 import java.util.function.Consumer;
 

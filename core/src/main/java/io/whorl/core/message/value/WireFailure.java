@@ -1,10 +1,10 @@
-package io.whorl.core.message;
+package io.whorl.core.message.value;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.GeneralFailure;
-import io.whorl.core.message.Failure.OverloadFailure;
-import io.whorl.core.message.Failure.SizeFailure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Failure.GeneralFailure;
+import io.whorl.core.message.value.Failure.OverloadFailure;
+import io.whorl.core.message.value.Failure.SizeFailure;
 
 /**
  * A {@link Failure} as it is sent to a node or a client, for use by codecs. Both protocols have the same two numbers for

@@ -1,7 +1,7 @@
-package io.whorl.core.message;
+package io.whorl.core.message.value;
 
 /**
- * The record that a replica returns when it acknowledges a {@link ReplicaMessage.Replicate}. The ordinals are
+ * The record that a replica returns when it acknowledges a {@code ReplicaMessage.Replicate}. The ordinals are
  * sent on the wire. See docs/internals/replication.md, "Touch".
  */
 public enum AcknowledgementContent {

@@ -1,12 +1,12 @@
-package io.whorl.core.message;
+package io.whorl.core.message.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.message.Failure.FailureType;
-import io.whorl.core.message.Failure.OverloadFailure;
-import io.whorl.core.message.Failure.SizeFailure;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.message.value.Failure.OverloadFailure;
+import io.whorl.core.message.value.Failure.SizeFailure;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;

@@ -1,4 +1,4 @@
-package io.whorl.core.message;
+package io.whorl.core.message.value;
 
 import io.whorl.core.version.DotSet;
 import java.util.List;
@@ -16,7 +16,7 @@ public record KeyedMutation(byte[] key, Mutation write) {
         return bytes;
     }
 
-    KeyedMutation mapDots(UnaryOperator<DotSet> mapper) {
+    public KeyedMutation mapDots(UnaryOperator<DotSet> mapper) {
         return new KeyedMutation(key, write.withDots(mapper));
     }
 }
