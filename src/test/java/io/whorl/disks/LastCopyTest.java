@@ -105,6 +105,7 @@ class LastCopyTest {
             IntStream.range(KEYS, 2 * KEYS).forEach(key -> bucket(node).put(key, value(key)));
         }
         damage(table, TablePart.INDEX);
+        byte[] damaged = Files.readAllBytes(table);
 
         try (Whorl node = single()) {
             assertThat(served(node)).isLessThan(KEYS);
@@ -114,9 +115,14 @@ class LastCopyTest {
                     .until(() -> node.status().inDoubt().isEmpty());
             assertThat(IntStream.range(KEYS, 2 * KEYS).filter(key -> !isServed(node, key)))
                     .isEmpty();
-            assertThat(root.resolve("damaged-1/repaired-tables").resolve(table.getFileName()))
-                    .hasSameBinaryContentAs(table);
+            assertThat(root.resolve("damaged-1/rocks").resolve(table.getFileName()))
+                    .hasBinaryContent(damaged);
         }
+        try (Whorl node = single()) {
+            assertThat(bucket(node).count()).isGreaterThanOrEqualTo(KEYS);
+            assertThat(node.status().inDoubt()).isEmpty();
+        }
+        FileDamage.assertGone(root);
     }
 
     @ParameterizedTest

@@ -226,11 +226,6 @@ public final class CachingStorageEngine implements StorageEngine {
     }
 
     @Override
-    public List<byte[]> prepareSalvage(byte[] from, byte[] to, int maxKeys) {
-        return engine.prepareSalvage(from, to, maxKeys);
-    }
-
-    @Override
     public LossConsent lossConsent() {
         return engine.lossConsent();
     }

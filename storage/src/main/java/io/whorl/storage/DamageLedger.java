@@ -15,17 +15,18 @@ final class DamageLedger implements LossConsent {
     /** The files that {@link DamagedTables} has to examine or repair. */
     final Set<String> pending = ConcurrentHashMap.newKeySet();
 
-    /** The files whose repair lacks consent, each with the replicas that would lose entries. */
+    /** The files whose repair has to wait, each with the replicas that would lose entries. */
     final Map<String, List<ReplicaId>> postponed = new ConcurrentHashMap<>();
 
     final Set<String> beyondRepair = ConcurrentHashMap.newKeySet();
 
-    /** The damaged files of the dot logs. Scans of such a file may fail even after a salvage, which would stop the node. */
-    final Set<String> dotLogs = ConcurrentHashMap.newKeySet();
+    /** The files beyond repair that have entries of replicas. A salvage would delete the intact ones around the damage. */
+    final Set<String> failedRepairs = ConcurrentHashMap.newKeySet();
 
     private final Set<ReplicaId> accepted = ConcurrentHashMap.newKeySet();
     private final Runnable onConsent;
     private volatile Predicate<ReplicaId> restorable = replica -> false;
+    private volatile boolean isReplaceable = true;
 
     DamageLedger(Runnable onConsent) {
         this.onConsent = onConsent;
@@ -52,8 +53,17 @@ final class DamageLedger implements LossConsent {
         }
     }
 
+    @Override
+    public void setReplaceable(boolean isReplaceable) {
+        this.isReplaceable = isReplaceable;
+    }
+
+    boolean awaitsReplacement() {
+        return isReplaceable && accepted.isEmpty();
+    }
+
     private void signalConsent() {
-        if (postponed.values().stream().anyMatch(this::coversBlocks)) {
+        if (postponed.values().stream().anyMatch(this::coversAll)) {
             onConsent.run();
         }
     }
@@ -67,12 +77,16 @@ final class DamageLedger implements LossConsent {
 
     @Override
     public boolean coversRange(ReplicaId replica) {
-        return accepted.contains(replica)
-                || (restorable.test(replica) && beyondRepair.stream().noneMatch(dotLogs::contains));
+        return mayLose().test(replica) && beyondRepair.stream().noneMatch(failedRepairs::contains);
     }
 
-    boolean coversBlocks(List<ReplicaId> replicas) {
-        return replicas.stream().allMatch(restorable.or(accepted::contains));
+    boolean coversAll(List<ReplicaId> replicas) {
+        return replicas.stream().allMatch(mayLose());
+    }
+
+    /** Returns the current consent. It lasts through a repair, during which the peers cannot be asked. */
+    Predicate<ReplicaId> mayLose() {
+        return restorable.or(accepted::contains);
     }
 
     Stream<ReplicaId> postponedReplicas() {

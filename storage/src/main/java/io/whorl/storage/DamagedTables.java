@@ -2,22 +2,25 @@ package io.whorl.storage;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
-import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.storage.directory.BackgroundCheck;
 import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import io.whorl.storage.files.TableFile;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
@@ -27,11 +30,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Collects the table files in which a read, a compaction or the {@link TableScrubber} has found damage, and
- * {@linkplain TableRepair repairs} them on a thread of its own. RocksDB accepts no write once a compaction has met a
+ * runs a {@link DatabaseRepair} on a thread of its own. RocksDB accepts no write once a compaction has met a
  * damaged block, even one whose keys were deleted long ago.
  *
- * <p>A repair loses entries, so it is postponed until the {@link DamageLedger} has the consent for all affected replicas. The
- * database runs without compactions meanwhile. Damage that no repair can remove is recorded in the {@link DamageMarker}.
+ * <p>A repair loses entries, so it is postponed until the {@link DamageLedger} has the consent for all affected replicas. If a
+ * compaction meets the damage meanwhile, the database is reopened without compactions. Damage that no repair can remove, or
+ * only a costly one, is recorded in the {@link DamageMarker}, so that the node replaces itself.
  */
 final class DamagedTables {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedTables.class);
@@ -40,20 +44,24 @@ final class DamagedTables {
     /** Waiting for space does not count as an attempt. */
     private static final int MAX_FAILED_ATTEMPTS = 3;
 
-    /** Reopens the database, which clears the error of a compaction, and completes a prepared repair if there is one. */
-    interface RepairInstaller {
+    /** All calls wait during a repair. A replacement takes longer, but the node serves requests during most of it. */
+    private static final long MAX_QUICK_REPAIR_BYTES = 1L << 30;
+
+    /** Does some work and reopens the database, which clears the error of a compaction. */
+    interface DatabaseReopener {
         /** Returns false if the database cannot be taken out of use at the moment. */
-        boolean install(Optional<TableRepair> repair) throws IOException, RocksDBException;
+        boolean reopenAfter(DatabaseUpkeep.OfflineWork work) throws IOException, RocksDBException;
     }
 
     private final RocksHandles rocks;
     private final FreeSpaceGuard freeSpace;
     private final DirectoryLossSignal loss;
-    private final RepairInstaller installer;
+    private final DatabaseReopener reopener;
     private final TableScrubber scrubber;
     private final BackgroundCheck thread;
-    private final StorageEngine engine;
+    private final DatabaseRepair repair;
     private final DamageLedger ledger;
+    private final DamageMarker marker;
     private final DamageMarker postponedMarker;
     private final Map<String, Integer> failedAttempts = new HashMap<>();
 
@@ -61,23 +69,25 @@ final class DamagedTables {
     private final Map<String, Integer> falseAlarms = new HashMap<>();
 
     private BooleanSupplier isReadOnly = () -> false;
+    private volatile boolean hasRejectedWrite;
 
     DamagedTables(
             Path directory,
             RocksHandles rocks,
             FreeSpaceGuard freeSpace,
             DirectoryLossSignal loss,
-            StorageEngine engine,
-            RepairInstaller installer) {
-        this.engine = engine;
+            DatabaseRepair repair,
+            DatabaseReopener reopener) {
+        this.repair = repair;
         this.rocks = rocks;
         this.freeSpace = freeSpace;
         this.loss = loss;
-        this.installer = installer;
+        this.reopener = reopener;
         this.scrubber = new TableScrubber(rocks);
         this.thread =
                 new BackgroundCheck("whorl-storage-scrub-" + directory.getFileName(), CHECK_INTERVAL, this::check);
         this.ledger = new DamageLedger(thread::wake);
+        this.marker = new DamageMarker(rocks.database());
         this.postponedMarker = DamageMarker.postponed(rocks.database());
     }
 
@@ -85,24 +95,23 @@ final class DamagedTables {
     void start(BooleanSupplier isReadOnly) {
         this.isReadOnly = isReadOnly;
         boolean isScrubOverdue = scrubber.isOverdue(Instant.now());
-        new DamageMarker(rocks.database()).table().ifPresent(this::addBeyondRepair);
+        marker.table().ifPresent(ledger.pending::add);
         postponedMarker.table().ifPresent(ledger.pending::add);
         thread.start();
-        if (new RepairedTables(rocks.database()).exist() || isScrubOverdue || isRepairPending()) {
+        if (isScrubOverdue || isRepairPending()) {
             thread.wake();
         }
     }
 
-    /** Waits for a running repair. Damage that has stopped the node is examined first, or it would stop the next start too. */
+    /** Cancels a running repair. Damage that has stopped the node is examined first, or it would stop the next start too. */
     void stop() {
+        repair.cancel();
         thread.stop();
         for (String name : ledger.pending) {
             try {
                 Optional<LiveFileMetaData> table = loss.failure() == null ? rocks.table(name) : Optional.empty();
-                if (table.isPresent()) {
-                    TableDamage.find(rocks, table.get())
-                            .filter(damage -> !damage.isRemovable())
-                            .ifPresent(damage -> condemn(name, damage.error().getMessage()));
+                if (table.isPresent() && !TableDamage.peersCanRestore(table.get())) {
+                    TableDamage.find(rocks, table.get()).ifPresent(damage -> condemn(name, damage.getMessage()));
                 }
             } catch (RocksDBException e) {
                 LOG.debug("could not examine {}", name, e);
@@ -130,6 +139,7 @@ final class DamagedTables {
 
     /** Examines the postponed files again, which reopens the database. Called when damage has made RocksDB reject a write. */
     void onWriteRejected() {
+        hasRejectedWrite = true;
         if (ledger.pending.addAll(ledger.postponed.keySet())) {
             thread.wake();
         }
@@ -139,10 +149,10 @@ final class DamagedTables {
     Optional<String> obstacle() {
         return Stream.concat(ledger.beyondRepair.stream(), ledger.postponed.keySet().stream())
                 .findFirst()
-                .map(
-                        name -> rocks.database().resolve(name)
-                                + " is damaged, so the database cannot be compacted. Start any member that is down. If no member"
-                                + " has the data, stop the node and put an intact copy of the file back, or accept the loss (acceptLoss)");
+                .map(name -> rocks.database().resolve(name)
+                        + " is damaged, so the database cannot be compacted. Start any member that is down. If no member"
+                        + " has the data, stop the node and put an intact copy of the file back, or accept the loss (acceptLoss)."
+                        + " A repair needs space for a copy of the database");
     }
 
     /** Repairs the reported files, or else verifies those that are due. */
@@ -150,7 +160,7 @@ final class DamagedTables {
         // A compaction can replace a file whose damage comes and goes.
         ledger.beyondRepair.removeIf(name -> Files.notExists(rocks.database().resolve(name)));
         ledger.postponed.forEach((name, replicas) -> {
-            if (ledger.coversBlocks(replicas)) {
+            if (loss.failure() == null && mayRepair(name, replicas)) {
                 ledger.pending.add(name);
             }
         });
@@ -162,9 +172,6 @@ final class DamagedTables {
             }
         }
         if (loss.failure() == null && ledger.pending.isEmpty()) {
-            if (rocks.isCompacting()) {
-                new RepairedTables(rocks.database()).rewrite(rocks, freeSpace, this::report);
-            }
             scrubber.scrub(Instant.now(), this::report);
             reopenIfReadOnly();
         }
@@ -174,7 +181,7 @@ final class DamagedTables {
     private void reopenIfReadOnly() {
         try {
             boolean hasSpace = hasSpaceToReopen(freeSpace.budget().tableBytes());
-            if (hasSpace && isReadOnly.getAsBoolean() && installer.install(Optional.empty())) {
+            if (hasSpace && isReadOnly.getAsBoolean() && reopener.reopenAfter(() -> {})) {
                 LOG.info("Reopened {}, which had run out of space", rocks.database());
             }
         } catch (IOException | RocksDBException | StorageException e) {
@@ -190,11 +197,8 @@ final class DamagedTables {
             if (!rocks.isOpen()) {
                 return true; // The engine has reported why it could not reopen the database.
             }
-            boolean isOlderTable = TableDamage.tableOf(e, rocks)
-                    .filter(other -> !other.equals(name))
-                    .isPresent();
             boolean isIoError = e.getStatus() != null && e.getStatus().getCode() == Status.Code.IOError;
-            if ((isOlderTable && report(e)) || (isIoError && mayRetry(name, e))) {
+            if (isIoError && mayRetry(name, e)) {
                 return false;
             }
             if (isIoError && !TableFile.isCorruption(e)) {
@@ -202,6 +206,8 @@ final class DamagedTables {
             } else {
                 condemn(name, e.getMessage());
             }
+        } catch (CancellationException e) {
+            return false;
         } catch (IOException | RuntimeException e) {
             if (mayRetry(name, e)) {
                 return false;
@@ -218,50 +224,79 @@ final class DamagedTables {
     }
 
     private boolean repair(String name) throws IOException, RocksDBException {
-        Optional<LiveFileMetaData> table = rocks.table(name);
-        if (table.isEmpty()) {
-            // A compaction has replaced the file.
-            return install(name, Optional.empty());
+        LiveFileMetaData table = rocks.table(name).orElse(null);
+        if (table == null) {
+            // A compaction or the repair of another file has replaced it.
+            return reopener.reopenAfter(() -> forget(name));
         }
-        if (!hasSpaceToReopen(0)) {
-            return false;
-        }
-        Optional<TableDamage> damage = TableDamage.find(rocks, table.get());
+        Optional<RocksDBException> damage = TableDamage.find(rocks, table);
         if (damage.isEmpty()) {
-            return reopenForIntactFile(name);
+            return hasSpaceToReopen(0) && reopenForIntactFile(name);
         }
-        if (!damage.get().isRemovable()) {
-            throw damage.get().error();
+        if (!TableDamage.peersCanRestore(table)) {
+            condemn(name, damage.get().getMessage());
+            return true;
         }
-        if (!hasSpaceToReopen(table.get().size())) {
-            return false;
-        }
-        if (TableFile.hasIntactEntries(rocks.pathOf(table.get()))) {
-            new RepairedTables(rocks.database()).add(rocks.pathOf(table.get()));
-            return reopenForIntactFile(name);
-        }
-        try (TableRepair repair = new TableRepair(
-                rocks, table.get(), RocksHandles.spaceOf(table.get()).orElseThrow())) {
-            if (!repair.prepare()) {
-                return reopenForIntactFile(name);
-            }
-            List<ReplicaId> replicas = repair.affectedReplicas(engine);
-            return hasSpaceToReopen(0)
-                    && (ledger.coversBlocks(replicas) ? install(name, Optional.of(repair)) : postpone(name, replicas));
-        }
-    }
-
-    private boolean postpone(String name, List<ReplicaId> replicas) throws IOException, RocksDBException {
-        ledger.postponed.put(name, replicas);
         postponedMarker.write(name);
-        return installer.install(Optional.empty());
+        List<ReplicaId> replicas = repair.affectedReplicas(table);
+        ledger.postponed.put(name, replicas);
+        Predicate<ReplicaId> mayLose = ledger.mayLose();
+        if (mayRepair(name, replicas)) {
+            return reopener.reopenAfter(
+                    () -> replaceDatabase(name, RocksHandles.spaceOf(table).orElseThrow(), mayLose));
+        }
+        // A database with a damaged index may not open again, so it stays open as long as it accepts writes.
+        return !hasRejectedWrite || (hasSpaceToReopen(0) && reopener.reopenAfter(() -> hasRejectedWrite = false));
     }
 
-    /** Compactions resume with this call, unless another file has a marker. */
-    private boolean install(String name, Optional<TableRepair> repair) throws IOException, RocksDBException {
+    /** Asks for the node's replacement if the repair is costly. */
+    private boolean mayRepair(String name, List<ReplicaId> replicas) {
+        Optional<Space> space = rocks.table(name).flatMap(RocksHandles::spaceOf);
+        if (space.isEmpty()) {
+            return true;
+        }
+        long bytes =
+                rocks.db().getColumnFamilyMetaData(rocks.family(space.get())).size();
+        // The clone has a copy of the log, and its recovery writes that once more.
+        long requiredBytes = bytes + 2 * logBytes();
+        boolean isCostly = bytes > MAX_QUICK_REPAIR_BYTES || !freeSpace.hasSpaceFor(requiredBytes);
+        if (isCostly && marker.table().isEmpty()) {
+            LOG.warn(
+                    "Repairing {} takes a copy of {} bytes, so the node replaces itself if it can",
+                    rocks.database(),
+                    requiredBytes);
+            marker.write(name);
+        }
+        boolean prefersReplacement = isCostly || marker.names(name);
+        return !(prefersReplacement && ledger.awaitsReplacement())
+                && ledger.coversAll(replicas)
+                && freeSpace.admitsPurge(requiredBytes);
+    }
+
+    private long logBytes() {
+        File[] logs = rocks.database().toFile().listFiles((parent, name) -> name.endsWith(".log"));
+        return Stream.ofNullable(logs)
+                .flatMap(Arrays::stream)
+                .mapToLong(File::length)
+                .sum();
+    }
+
+    private void replaceDatabase(String name, Space space, Predicate<ReplicaId> mayLose)
+            throws IOException, RocksDBException {
+        ledger.postponed.put(name, repair.run(space, mayLose));
+        if (Files.notExists(rocks.database().resolve(name))) {
+            forget(name);
+        }
+    }
+
+    /** Compactions resume when the database is reopened, unless another file has a marker. */
+    private void forget(String name) {
+        hasRejectedWrite = false;
         ledger.postponed.remove(name);
         ledger.postponed.keySet().stream().findAny().ifPresentOrElse(postponedMarker::write, postponedMarker::delete);
-        return installer.install(repair);
+        if (marker.names(name)) {
+            marker.delete();
+        }
     }
 
     private boolean reopenForIntactFile(String name) throws IOException, RocksDBException {
@@ -269,7 +304,7 @@ final class DamagedTables {
             condemn(name, "its damage keeps returning, so the disk or the memory is unreliable");
             return true;
         }
-        boolean reopened = install(name, Optional.empty());
+        boolean reopened = reopener.reopenAfter(() -> forget(name));
         falseAlarms.merge(name, reopened ? 1 : 0, Integer::sum);
         return reopened;
     }
@@ -281,14 +316,15 @@ final class DamagedTables {
     }
 
     private void condemn(String name, String reason) {
-        new DamageMarker(rocks.database()).write(name, reason);
+        marker.write(name, reason);
         addBeyondRepair(name);
         ledger.postponed.remove(name);
     }
 
     private void addBeyondRepair(String name) {
-        if (rocks.isOpen() && rocks.table(name).flatMap(RocksHandles::spaceOf).equals(Optional.of(Space.DOTS))) {
-            ledger.dotLogs.add(name);
+        if (rocks.isOpen()
+                && rocks.table(name).filter(TableDamage::peersCanRestore).isPresent()) {
+            ledger.failedRepairs.add(name);
         }
         ledger.beyondRepair.add(name);
     }

@@ -12,7 +12,7 @@ import org.rocksdb.RocksDBException;
 
 /** Runs the threads that compact a database, and reopens the database for a repair without them. */
 final class DatabaseUpkeep implements AutoCloseable {
-    /** Work that needs a database which accepts writes and does not compact. */
+    /** Work that needs the database for itself. */
     interface OfflineWork {
         void run() throws IOException, RocksDBException;
     }
@@ -69,17 +69,13 @@ final class DatabaseUpkeep implements AutoCloseable {
     }
 
     /**
-     * Reopens the database before and after the work. Only that clears the error of a compaction, and makes RocksDB read
-     * a file that was replaced. No other thread may use the database, which is closed if it cannot be reopened.
+     * Reopens the database after the work. Only that clears the error of a compaction. No other thread may use the database,
+     * which is closed if it cannot be reopened.
      */
     void runOffline(OfflineWork work) throws IOException, RocksDBException {
         close();
         try {
-            rocks.reopen(false);
             work.run();
-            rocks.reopen(false);
-            // DamagedTables repeats a rewrite that fails.
-            new RepairedTables(rocks.database()).rewrite(rocks, freeSpace, error -> {});
         } finally {
             rocks.reopen(true);
             start();

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Keeps a running replica from mistaking the entries that a {@link TableRepair} has removed for deleted ones.
+ * Keeps a running replica from mistaking the entries that a {@link DatabaseRepair} has removed for deleted ones.
  *
  * <p>The repair stores the replica's quarantine mark, but a replica reads that mark only when it is opened. All reads of
  * its records and dots therefore fail, and the mark stays as it is, until the replica has stored a quarantine mark

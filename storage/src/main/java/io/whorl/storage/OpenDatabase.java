@@ -49,7 +49,7 @@ record OpenDatabase(
             WalCompatibility.check(data.database());
             DirectoryLock lock = DirectoryLock.acquire(absolute);
             resources.push(lock);
-            TableRepair.deleteCopy(data.database());
+            data.deleteRepairCopy();
             TableCompatibility.check(data.database(), RocksDB.rocksdbVersion());
             NativePath nativePath = NativePath.of(absolute);
             resources.push(nativePath);

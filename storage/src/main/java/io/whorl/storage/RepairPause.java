@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
 import org.rocksdb.RocksDBException;
 
-/** Makes an engine's calls wait while {@link DamagedTables} replaces a file, and bounds the waits on both sides. */
+/** Makes an engine's calls wait while {@link DamagedTables} repairs or reopens the database, and bounds the waits on both sides. */
 final class RepairPause {
     /** How long a write waits for the repair of a file, and how long that repair waits for calls and cursors to end. */
     private static final long REPAIR_TIMEOUT_NANOS = 10_000_000_000L;
@@ -43,7 +43,7 @@ final class RepairPause {
                 throw new StorageException(
                         StorageErrorType.FULL,
                         "a write was rejected and not applied: a damaged file in " + directory
-                                + " has to be repaired first, which takes space for a copy of it. Writes will resume automatically",
+                                + " has to be repaired first, which takes time and space. Writes will resume automatically",
                         damage);
             }
             CloseGuard.pause(this, REPAIR_POLL_NANOS);
@@ -55,7 +55,7 @@ final class RepairPause {
         return repairOverdue && !damaged.isRepairPending();
     }
 
-    /** Reopens the database for the work while all other calls wait. Returns false if the engine stays in use. */
+    /** Does the work and reopens the database while all other calls wait. Returns false if the engine stays in use. */
     boolean runOffline(BooleanSupplier hasNoCursors, BooleanSupplier isClosing, DatabaseUpkeep.OfflineWork work)
             throws IOException, RocksDBException {
         if (!database.watcher().checkIntact() || !suspendCalls(hasNoCursors, isClosing)) {
@@ -64,7 +64,10 @@ final class RepairPause {
         try {
             wal.runBetweenSyncs(() -> {
                 synchronized (database.watcher()) {
-                    upkeep.runOffline(work);
+                    upkeep.runOffline(() -> {
+                        work.run();
+                        database.watcher().onRepaired();
+                    });
                 }
             });
             repairOverdue = false;

@@ -5,6 +5,7 @@ import io.whorl.storage.RocksMemory.RocksMemoryLease;
 import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DiskBudget;
 import io.whorl.storage.files.ManifestSeal;
+import io.whorl.storage.files.TableCompatibility;
 import io.whorl.storage.files.WalCompatibility;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -105,15 +106,23 @@ final class RocksHandles implements AutoCloseable {
             Path database, RocksOptions options, RocksMemory memory, boolean create, boolean filtersLastLevel)
             throws RocksDBException {
         RocksHandles handles = new RocksHandles(database, options, memory, filtersLastLevel);
-        handles.openOrClose(create, true);
+        handles.openOrClose(create, true, Optional.empty());
         return handles;
+    }
+
+    /** Opens a clone of this database's files, and empties one of its spaces. Only that space is compacted. */
+    RocksHandles openClone(Path files, Space emptied) throws RocksDBException {
+        RocksHandles clone = new RocksHandles(files, options, memory, filtersLastLevel);
+        clone.sequenceAtClose = db.getLatestSequenceNumber();
+        clone.openOrClose(false, false, Optional.of(emptied));
+        return clone;
     }
 
     /** Replaces all native objects, which no thread may be using. After a failure the database is closed, until a retry. */
     void reopen(boolean compacts) throws RocksDBException {
         closeUntilReopened();
         try {
-            openOrClose(false, compacts);
+            openOrClose(false, compacts, Optional.empty());
         } catch (RocksDBException e) {
             reopenError = e;
             throw e;
@@ -142,19 +151,17 @@ final class RocksHandles implements AutoCloseable {
         return isCompacting;
     }
 
-    private void openOrClose(boolean create, boolean compacts) throws RocksDBException {
+    private void openOrClose(boolean create, boolean compacts, Optional<Space> emptied) throws RocksDBException {
         try {
-            openAll(create, compacts);
+            openAll(create, compacts, emptied);
         } catch (RocksDBException | RuntimeException | Error e) {
             close();
             throw e;
         }
     }
 
-    private void openAll(boolean create, boolean compacts) throws RocksDBException {
-        // A shared cache outlives the database, and may have a block that is damaged or emptied in its file.
-        boolean sharesCache = compacts && !new RepairedTables(database).exist();
-        RocksMemoryLease lease = register((sharesCache ? memory : memory.unshared()).acquire());
+    private void openAll(boolean create, boolean compacts, Optional<Space> emptied) throws RocksDBException {
+        RocksMemoryLease lease = register(memory.acquire());
         DiskBudget disk = DiskBudget.of(database.getParent());
         ColumnFamilySettings settings = new ColumnFamilySettings(
                 options,
@@ -174,7 +181,9 @@ final class RocksHandles implements AutoCloseable {
         descriptors.forEach(family -> family.getOptions().setDisableAutoCompactions(!isCompacting));
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         ManifestSeal.check(database);
-        if (!create && Files.exists(database.resolve("CURRENT"))) {
+        if (emptied.isPresent()) {
+            emptyFamily(familyIndex(emptied.get()), dbOptions, descriptors);
+        } else if (!create && Files.exists(database.resolve("CURRENT"))) {
             RecoveryRehearsal.run(database, sequenceAtClose, dbOptions, descriptors);
         }
         db = register(RocksDB.open(dbOptions, database.toString(), descriptors, handles));
@@ -190,9 +199,24 @@ final class RocksHandles implements AutoCloseable {
         blockingWriteOptions = register(new WriteOptions());
     }
 
+    /** RocksDB may open a damaged table only without its paranoid checks, so the rehearsal checks the log and the rest. */
+    private void emptyFamily(int index, DBOptions strict, List<ColumnFamilyDescriptor> descriptors)
+            throws RocksDBException {
+        List<ColumnFamilyDescriptor> others = new ArrayList<>(descriptors);
+        ColumnFamilyDescriptor emptied = others.remove(index);
+        RecoveryRehearsal.run(database, sequenceAtClose, strict, others);
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        try (DBOptions lenient = new DBOptions(strict).setParanoidChecks(false);
+                RocksDB damaged = RocksDB.open(lenient, database.toString(), descriptors, handles)) {
+            damaged.dropColumnFamily(handles.get(index));
+            damaged.createColumnFamily(emptied);
+        }
+        emptied.getOptions().setDisableAutoCompactions(false);
+    }
+
     private DBOptions dbOptions(DiskBudget disk, RocksMemoryLease lease, boolean create) {
         Properties properties = new Properties();
-        if (new RepairedTables(database).exist()) {
+        if (TableCompatibility.hasEditedTables(database)) {
             properties.setProperty("compaction_verify_record_count", "false");
         }
         // Each WAL file records where the previous one ends. A WAL file that is missing, or lost its tail in a power

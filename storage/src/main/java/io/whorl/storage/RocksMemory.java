@@ -84,11 +84,6 @@ public final class RocksMemory {
         return writeBufferBytes;
     }
 
-    /** Returns a separate budget of the size of one engine's share. */
-    RocksMemory unshared() {
-        return of(Math.max(bytesPerEngine(), writeBufferBytesPerEngine()), writeBufferBytesPerEngine(), 1);
-    }
-
     /** Returns one engine's share of {@link #bytes}. */
     long bytesPerEngine() {
         return bytes / engines;

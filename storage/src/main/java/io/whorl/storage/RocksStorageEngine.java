@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
  * includes every synced batch ({@code DurableMarker}), and fails with kind {@code CORRUPTION} if it does not. After a
  * failed sync, all writes are rejected until the engine is reopened.
  *
- * <p>{@code apply} can block while RocksDB's flushes fall behind the writes, and any call while a damaged file is
+ * <p>{@code apply} can block while RocksDB's flushes fall behind the writes, and any call while a damaged database is
  * replaced ({@link DamagedTables}). All methods are thread-safe, even while
  * another thread closes the engine ({@link CloseGuard}). Sync completions run on the sync thread and should return
  * quickly.
@@ -74,7 +74,6 @@ public final class RocksStorageEngine implements StorageEngine {
     private final DroppedRanges dropped;
     private final DatabaseUpkeep upkeep;
     private final DamagedTables damaged;
-    private final UnscannableRecords unscannable;
     private final LossFence fence = new LossFence();
 
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -88,8 +87,8 @@ public final class RocksStorageEngine implements StorageEngine {
         this.freeSpace = database.freeSpace();
         this.loss = database.loss();
         this.admission = new BatchAdmission(rocks, freeSpace);
-        this.damaged = new DamagedTables(directory, rocks, freeSpace, loss, this, this::install);
-        this.unscannable = new UnscannableRecords(rocks);
+        this.damaged = new DamagedTables(
+                directory, rocks, freeSpace, loss, new DatabaseRepair(rocks, this, fence), this::runOffline);
         this.errors = new StorageErrorTranslator(directory, damaged::report);
         this.writer = new StallAwareWriter(rocks, freeSpace, errors);
         this.journal = openJournal();
@@ -203,19 +202,6 @@ public final class RocksStorageEngine implements StorageEngine {
     }
 
     @Override
-    public List<byte[]> prepareSalvage(byte[] from, byte[] to, int maxKeys) {
-        int stripe = guard.enter();
-        try {
-            return unscannable.prepareSalvage(from, to, maxKeys);
-        } catch (IOException | RocksDBException e) {
-            LOG.warn("A salvage in {} has to wait: {}", directory, e.toString());
-            throw StorageException.repairable("the damaged files could not be examined and set aside", e);
-        } finally {
-            guard.exit(stripe);
-        }
-    }
-
-    @Override
     public LossConsent lossConsent() {
         return damaged.ledger();
     }
@@ -294,23 +280,9 @@ public final class RocksStorageEngine implements StorageEngine {
         int stripe = guard.enter();
         try {
             fence.check(space, from);
-            if (mode != ScanMode.DESCENDING && unscannable.isSalvaged(space, from, to)) {
-                return new LookupCursor(from, next -> salvagedKeys(next, to), key -> get(space, key));
-            }
             Supplier<RocksCursor> family =
                     () -> new RocksCursor(rocks.db(), rocks.family(space), from, to, mode, guard, errors, cursors);
             return space == Space.DOTS ? journal.scan(from, to, family) : family.get();
-        } finally {
-            guard.exit(stripe);
-        }
-    }
-
-    private List<byte[]> salvagedKeys(byte[] from, byte[] to) {
-        int stripe = guard.enter();
-        try {
-            return unscannable.salvagedKeys(from, to, LookupCursor.PAGE_KEYS);
-        } catch (RocksDBException e) {
-            throw errors.translate("scanning", e);
         } finally {
             guard.exit(stripe);
         }
@@ -363,12 +335,8 @@ public final class RocksStorageEngine implements StorageEngine {
         }
     }
 
-    private boolean install(Optional<TableRepair> repair) throws IOException, RocksDBException {
-        return repairPause.runOffline(cursors::isEmpty, closing::get, () -> {
-            if (repair.isPresent()) {
-                repair.get().install(this, fence);
-            }
-        });
+    private boolean runOffline(DatabaseUpkeep.OfflineWork work) throws IOException, RocksDBException {
+        return repairPause.runOffline(cursors::isEmpty, closing::get, work);
     }
 
     private void applyOnce(WriteBatch batch) {
@@ -382,7 +350,6 @@ public final class RocksStorageEngine implements StorageEngine {
                 journal.apply(fence.keepingMarks(batch.changes()));
                 fence.onApplied(batch.changes());
             }
-            unscannable.onApplied(batch.changes());
             dropped.onApplied(batch.changes());
             if (freeSpace.isRejecting()) {
                 dropped.places().onAppliedWhileFull(batch.changes());
@@ -441,12 +408,7 @@ public final class RocksStorageEngine implements StorageEngine {
                 new DataDirectory(Path.of(directory).toAbsolutePath().normalize());
         try (Checkpoint checkpoint = Checkpoint.create(rocks.db())) {
             copy.beginCheckpoint();
-            // Read first: the list is deleted once its files have been rewritten.
-            List<String> repaired = new RepairedTables(rocks.database()).names();
             checkpoint.createCheckpoint(copy.database().toString());
-            for (String name : repaired) {
-                new RepairedTables(copy.database()).add(copy.database().resolve(name));
-            }
             copy.completeCheckpoint();
         } catch (RocksDBException e) {
             throw errors.translateWrite("writing a checkpoint", e);

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens a database, and records in the {@link DamageMarker} any damage that a {@link TableRepair} cannot remove.
+ * Opens a database, and records in the {@link DamageMarker} any damage that a {@link DatabaseRepair} cannot remove.
  */
 final class StartupScrub {
     private static final Logger LOG = LoggerFactory.getLogger(StartupScrub.class);
@@ -41,23 +41,22 @@ final class StartupScrub {
     private static void updateMarker(RocksHandles rocks) {
         DamageMarker marker = new DamageMarker(rocks.database());
         for (LiveFileMetaData table : tablesToVerify(rocks, marker)) {
-            Optional<TableDamage> damage = find(rocks, table);
-            String name = rocks.pathOf(table).getFileName().toString();
-            if (damage.isEmpty()
-                    || (damage.get().isRemovable() && !marker.table().equals(Optional.of(name)))) {
-                continue;
+            Optional<RocksDBException> damage = find(rocks, table);
+            if (damage.isPresent()) {
+                marker.write(
+                        rocks.pathOf(table).getFileName().toString(),
+                        damage.get().getMessage());
+                return;
             }
-            marker.write(name, damage.get().error().getMessage());
-            return;
         }
         marker.delete();
     }
 
     private static List<LiveFileMetaData> tablesToVerify(RocksHandles rocks, DamageMarker marker) {
         List<LiveFileMetaData> all = new ArrayList<>(rocks.db().getLiveFilesMetaData());
-        all.sort(Comparator.comparing(TableDamage::peersCanRestore).thenComparingLong(LiveFileMetaData::size));
+        all.removeIf(TableDamage::peersCanRestore);
+        all.sort(Comparator.comparingLong(LiveFileMetaData::size));
         List<LiveFileMetaData> chosen = new ArrayList<>();
-        marker.table().flatMap(rocks::table).ifPresent(chosen::add);
         long bytes = 0;
         for (LiveFileMetaData table : all) {
             bytes += table.size();
@@ -65,10 +64,11 @@ final class StartupScrub {
                 chosen.add(table);
             }
         }
+        marker.table().flatMap(rocks::table).ifPresent(chosen::add);
         return chosen;
     }
 
-    private static Optional<TableDamage> find(RocksHandles rocks, LiveFileMetaData table) {
+    private static Optional<RocksDBException> find(RocksHandles rocks, LiveFileMetaData table) {
         try {
             return TableDamage.find(rocks, table);
         } catch (RocksDBException e) {

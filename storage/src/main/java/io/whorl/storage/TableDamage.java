@@ -10,15 +10,11 @@ import java.util.regex.Pattern;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 
-/**
- * The first damage in a table file.
- *
- * @param error RocksDB's report, which names the file
- * @param isRemovable true for a data block whose entries the peers can restore, which is left to a {@link TableRepair},
- *     and for a filter, which a compaction builds again
- */
-record TableDamage(RocksDBException error, boolean isRemovable) {
+/** Finds out which table file is damaged. */
+final class TableDamage {
     private static final Pattern TABLE_NAME = Pattern.compile("\\d+\\.sst\\b");
+
+    private TableDamage() {}
 
     /** Returns the name of the table file in which an error has found damage, if any. */
     static Optional<String> tableOf(RocksDBException error) {
@@ -54,15 +50,13 @@ record TableDamage(RocksDBException error, boolean isRemovable) {
     }
 
     /**
-     * Reads a whole file, and returns empty if it is intact.
+     * Reads a whole file, and returns RocksDB's report of its first damage, which names the file.
      *
      * @throws RocksDBException on another I/O error, also if a compaction has deleted the file
      */
-    static Optional<TableDamage> find(RocksHandles rocks, LiveFileMetaData table) throws RocksDBException {
+    static Optional<RocksDBException> find(RocksHandles rocks, LiveFileMetaData table) throws RocksDBException {
         Path path = rocks.pathOf(table);
-        long dataBytes = 0;
         try (TableFile file = new TableFile(path)) {
-            dataBytes = file.dataBytes();
             file.verify();
             return Optional.empty();
         } catch (RocksDBException e) {
@@ -70,13 +64,8 @@ record TableDamage(RocksDBException error, boolean isRemovable) {
             if (!TableFile.isCorruption(e) || (isUnreadable && !ReadErrors.repeats(e, rocks.database()))) {
                 throw e;
             }
-            Matcher block = TableFile.MISMATCH.matcher(String.valueOf(e.getMessage()));
-            // A failed read may span many blocks, so only the repair finds out which of them are damaged.
-            boolean isData = isUnreadable ? dataBytes > 0 : block.find() && Long.parseLong(block.group(3)) < dataBytes;
-            RocksDBException named =
-                    tableOf(e).isPresent() ? e : new RocksDBException(e.getMessage() + " in " + path, e.getStatus());
             return Optional.of(
-                    new TableDamage(named, (isData || TableFile.hasIntactEntries(path)) && peersCanRestore(table)));
+                    tableOf(e).isPresent() ? e : new RocksDBException(e.getMessage() + " in " + path, e.getStatus()));
         }
     }
 }

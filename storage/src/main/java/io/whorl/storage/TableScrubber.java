@@ -60,7 +60,7 @@ final class TableScrubber {
 
     private void verify(LiveFileMetaData table, Consumer<RocksDBException> onError) {
         try {
-            TableDamage.find(rocks, table).map(TableDamage::error).ifPresent(onError);
+            TableDamage.find(rocks, table).ifPresent(onError);
         } catch (RocksDBException e) {
             onError.accept(e);
         }

@@ -4,14 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.spi.Space;
 import io.whorl.storage.directory.DirectoryLossSignal;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
@@ -21,10 +19,9 @@ import org.rocksdb.SstFileMetaData;
 class CompactionAtExitTest {
     private static final TieringPolicy POLICY = new TieringPolicy(64 << 10, 1 << 20, 10_000);
 
-    @ParameterizedTest
-    @ValueSource(strings = {"merge", "repair"})
-    void a_compaction_does_not_begin_once_the_jvm_is_exiting(String kind, @TempDir Path directory) throws Exception {
-        Process process = StorageProcess.start(getClass(), List.of(), List.of(), kind, directory);
+    @Test
+    void a_compaction_does_not_begin_once_the_jvm_is_exiting(@TempDir Path directory) throws Exception {
+        Process process = StorageProcess.start(getClass(), List.of(), List.of(), "merge", directory);
         try {
             assertThat(process.inputReader().lines()).containsSubsequence("running: compacted", "exiting: unchanged");
             assertThat(process.waitFor()).isZero();
@@ -35,30 +32,21 @@ class CompactionAtExitTest {
 
     public static void main(String[] arguments) {
         NativeLibrary.load();
-        boolean isMerge = arguments[0].equals("merge");
         Path root = Path.of(arguments[1]);
-        attempt(isMerge, root.resolve("running"));
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> attempt(isMerge, root.resolve("exiting"))));
+        attempt(root.resolve("running"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> attempt(root.resolve("exiting"))));
     }
 
-    private static void attempt(boolean isMerge, Path directory) {
+    private static void attempt(Path directory) {
         try (RocksHandles rocks = RocksHandles.open(directory, RocksOptions.defaults(), RocksMemory.defaults(), true)) {
             writeFiles(rocks);
             List<String> before = levelZero(rocks);
             FreeSpaceGuard space = new FreeSpaceGuard(directory, 0);
-            if (isMerge) {
-                new TieredCompactor(directory, rocks, space, new DirectoryLossSignal(), POLICY)
-                        .check(System.nanoTime() + Duration.ofMinutes(1).toNanos());
-            } else {
-                RepairedTables repaired = new RepairedTables(directory);
-                repaired.add(Path.of(before.get(0)));
-                repaired.rewrite(rocks, space, error -> {
-                    throw new AssertionError(error);
-                });
-            }
+            new TieredCompactor(directory, rocks, space, new DirectoryLossSignal(), POLICY)
+                    .check(System.nanoTime() + Duration.ofMinutes(1).toNanos());
             String result = levelZero(rocks).equals(before) ? "unchanged" : "compacted";
             System.out.println(directory.getFileName() + ": " + result);
-        } catch (IOException | RocksDBException e) {
+        } catch (RocksDBException e) {
             throw new AssertionError(e);
         }
     }

@@ -60,11 +60,6 @@ final class CrashableStorageEngine implements StorageEngine {
     }
 
     @Override
-    public List<byte[]> prepareSalvage(byte[] from, byte[] to, int maxKeys) {
-        return disk.prepareSalvage(from, to, maxKeys);
-    }
-
-    @Override
     public LossConsent lossConsent() {
         return disk.lossConsent();
     }

@@ -99,11 +99,6 @@ final class MonitoredStorage implements StorageEngine {
     }
 
     @Override
-    public List<byte[]> prepareSalvage(byte[] from, byte[] to, int maxKeys) {
-        return engine.prepareSalvage(from, to, maxKeys);
-    }
-
-    @Override
     public LossConsent lossConsent() {
         return engine.lossConsent();
     }

@@ -24,12 +24,15 @@ public interface LossConsent {
     /** Sets whether an operator has accepted the loss of a replica's unreadable entries. */
     default void setAccepted(ReplicaId replica, boolean isAccepted) {}
 
+    /** Sets whether the cluster can be expected to replace this node. The engine then begins no repair that takes long. */
+    default void setReplaceable(boolean isReplaceable) {}
+
     /** Returns true if a salvage of the replica could not get past the damage yet. */
     default boolean delaysSalvage(ReplicaId replica) {
         return false;
     }
 
-    /** Returns true if a salvage may delete the unreadable entries of a range that it cannot scan. */
+    /** Returns true if a salvage may give up the rest of a range that it cannot scan. */
     default boolean coversRange(ReplicaId replica) {
         return true;
     }

@@ -96,15 +96,6 @@ public interface StorageEngine extends AutoCloseable {
         return LossConsent.NOT_NEEDED;
     }
 
-    /**
-     * Returns the first keys that can still be found in a range of records whose scan fails, in ascending order. A {@link #get}
-     * may succeed for them. Sets aside the files with unreadable entries up to the last of these keys, or in the whole range
-     * if there is none, so that the caller can delete that part.
-     */
-    default List<byte[]> prepareSalvage(byte[] from, byte[] to, int maxKeys) {
-        return List.of();
-    }
-
     /** Returns why the engine cannot remove deleted data from its files, if it cannot. The call is cheap. */
     default Optional<String> purgeObstacle() {
         return Optional.empty();

@@ -16,7 +16,7 @@ public final class DamageMarker {
 
     private final Path file;
 
-    /** Creates the marker {@code DAMAGED}, for a table file that the engine cannot repair. */
+    /** Creates the marker {@code DAMAGED}, for a table file for which the node should replace itself. */
     public DamageMarker(Path database) {
         this(database, "DAMAGED");
     }
@@ -37,6 +37,10 @@ public final class DamageMarker {
     /** Returns the name of the damaged table file, if there is one. */
     public Optional<String> table() {
         return SealedFile.read(file).map(ByteReader::text);
+    }
+
+    public boolean names(String table) {
+        return table().filter(table::equals).isPresent();
     }
 
     /** Records and logs that a table file is beyond repair. */

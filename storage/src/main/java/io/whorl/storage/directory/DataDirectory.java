@@ -81,6 +81,19 @@ public final class DataDirectory {
         return path.resolve("rocks");
     }
 
+    /** Returns the directory in which a repair builds the next database. */
+    public Path repairCopy() {
+        return path.resolve("REPAIR-COPY");
+    }
+
+    /** Deletes what an interrupted repair has left. It takes space, and is never purged. */
+    public void deleteRepairCopy() throws IOException {
+        Files.deleteIfExists(database().resolve(repairCopy().getFileName())); // An older version copies one table.
+        while (Files.exists(repairCopy())) {
+            SetAsideDatabases.deleteOneFile(repairCopy());
+        }
+    }
+
     Path path() {
         return path;
     }

@@ -53,8 +53,8 @@ public final class DirectoryWatcher implements AutoCloseable {
     private final Supplier<RocksDB> db;
     private final DirectoryLossSignal loss;
     private final Object lockFileKey;
-    private final Object databaseKey;
     private final BackgroundCheck checks;
+    private volatile Object databaseKey;
 
     private int consecutiveProblems;
     private FileTime listedAt;
@@ -166,6 +166,11 @@ public final class DirectoryWatcher implements AutoCloseable {
             LOG.warn("could not check {}; assuming that another database has replaced it", data.database(), e);
             return true;
         }
+    }
+
+    /** Accepts the database directory that the engine itself has put in place. */
+    public void onRepaired() throws IOException {
+        databaseKey = fileKey(data.database());
     }
 
     private Path lockFile() {

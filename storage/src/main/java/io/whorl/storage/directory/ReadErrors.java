@@ -1,7 +1,6 @@
 package io.whorl.storage.directory;
 
 import java.io.FileNotFoundException;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Path;
@@ -9,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rocksdb.RocksDBException;
 
-/** Handles sectors that cannot be read. That is how a disk reports damage, and how btrfs and ZFS report a wrong checksum. */
+/** Recognizes sectors that cannot be read. That is how a disk reports damage, and how btrfs and ZFS report a wrong checksum. */
 public final class ReadErrors {
 
     /** RocksDB's part of the message, which is not localized ({@code env/io_posix.cc}). */
@@ -43,29 +42,6 @@ public final class ReadErrors {
             return offset > in.length();
         } catch (IOException e) {
             return !(e instanceof FileNotFoundException);
-        }
-    }
-
-    /** Writes a synced copy of a file, with zeros in the place of unreadable sectors. */
-    public static void copyReadable(Path from, Path to) throws IOException {
-        try (RandomAccessFile in = new RandomAccessFile(from.toFile(), "r");
-                FileOutputStream out = new FileOutputStream(to.toFile())) {
-            long length = in.length();
-            for (long offset = 0; offset < length; offset += SECTOR_BYTES) {
-                in.seek(offset);
-                out.write(readOrZeros(in, (int) Math.min(SECTOR_BYTES, length - offset)));
-            }
-            out.getFD().sync();
-        }
-    }
-
-    private static byte[] readOrZeros(RandomAccessFile in, int length) {
-        try {
-            byte[] sector = new byte[length];
-            in.readFully(sector);
-            return sector;
-        } catch (IOException e) {
-            return new byte[length];
         }
     }
 }

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The damaged databases that a node has set aside in order to start with an empty one. Each is a data directory
- * named {@code damaged-<number>} within the node's own. Such a directory may instead have the original of a repaired table file.
+ * The damaged databases that a node has set aside in order to continue with a new one. Each is a data directory
+ * named {@code damaged-<number>} within the node's own.
  * The intact database of a membership that has ended is in {@code former-<number>}.
  *
  * <p>Every change here takes effect with one rename of a {@code rocks} directory, so a crash leaves no database in part.
@@ -26,8 +26,6 @@ public final class SetAsideDatabases {
 
     /** The name of a database that is being deleted. */
     private static final String DISCARDED = "discarded";
-
-    private static final String TABLES = "repaired-tables";
 
     private final DataDirectory data;
 
@@ -59,29 +57,36 @@ public final class SetAsideDatabases {
     }
 
     private void setAside(String prefix) throws IOException {
-        if (!Files.isDirectory(data.database(), LinkOption.NOFOLLOW_LINKS)) {
-            throw new IOException(data.database() + " is a link, so its replacement might be on another volume");
-        }
         DirectoryLock lock = DirectoryLock.acquire(data.path());
         try (lock) {
-            DataDirectory aside = createDirectory(prefix);
-            copyMarkers(data, aside);
-            move(data.database(), aside.database());
+            moveAside(prefix);
             Files.deleteIfExists(data.durableMarker());
             SyncedFiles.syncDirectory(data.path());
         }
     }
 
-    /** Keeps a table file that is about to lose entries. */
-    public void keepTable(Path table) throws IOException {
-        Path tables = Files.createDirectory(createDirectory(PREFIX).path().resolve(TABLES));
+    /** Puts the {@link DataDirectory#repairCopy} in the place of the closed database, and returns where that is now. */
+    public Path replaceWithCopy() throws IOException {
+        Path aside = moveAside(PREFIX);
         try {
-            Files.createLink(tables.resolve(table.getFileName()), table);
-        } catch (IOException | UnsupportedOperationException e) {
-            ReadErrors.copyReadable(table, tables.resolve(table.getFileName()));
+            move(data.repairCopy(), data.database());
+        } catch (IOException e) {
+            if (Files.notExists(data.database())) {
+                move(aside, data.database());
+            }
+            throw e;
         }
-        SyncedFiles.syncDirectory(tables);
-        SyncedFiles.syncDirectory(tables.getParent());
+        return aside;
+    }
+
+    private Path moveAside(String prefix) throws IOException {
+        if (!Files.isDirectory(data.database(), LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException(data.database() + " is a link, so its replacement might be on another volume");
+        }
+        DataDirectory aside = createDirectory(prefix);
+        copyMarkers(data, aside);
+        move(data.database(), aside.database());
+        return aside.database();
     }
 
     private DataDirectory createDirectory(String prefix) throws IOException {
@@ -93,15 +98,6 @@ public final class SetAsideDatabases {
         Path created = Files.createDirectory(data.path().resolve(prefix + number));
         SyncedFiles.syncDirectory(data.path());
         return new DataDirectory(created);
-    }
-
-    /** Returns the directories that have a database or a table file, oldest first. */
-    public List<Path> occupiedDirectories() {
-        return directories().stream()
-                .filter(aside -> Files.exists(aside.database())
-                        || Files.exists(aside.path().resolve(TABLES)))
-                .map(DataDirectory::path)
-                .toList();
     }
 
     /** Undoes the last {@link #setAside}, and deletes the closed database that was created since. */
@@ -153,7 +149,7 @@ public final class SetAsideDatabases {
         return List.of(directory.format(), directory.durableMarker(), directory.openMarker());
     }
 
-    private static void deleteOneFile(Path path) throws IOException {
+    static void deleteOneFile(Path path) throws IOException {
         String[] names = Files.isSymbolicLink(path) ? null : path.toFile().list();
         if (names == null || names.length == 0) {
             Files.delete(path);

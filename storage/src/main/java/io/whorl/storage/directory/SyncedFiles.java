@@ -2,6 +2,7 @@ package io.whorl.storage.directory;
 
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,14 @@ public final class SyncedFiles {
         try (FileOutputStream out = new FileOutputStream(file.toFile())) {
             out.write(content);
             out.getFD().sync();
+        }
+    }
+
+    /** Copies a file with its modification time. */
+    public static void copy(Path from, Path to) throws IOException {
+        Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
+        try (RandomAccessFile copy = new RandomAccessFile(to.toFile(), "rw")) {
+            copy.getFD().sync();
         }
     }
 

@@ -3,6 +3,7 @@ package io.whorl.storage.files;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.storage.directory.SyncedFiles;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -69,6 +70,20 @@ public final class TableCompatibility {
                     "the data directory " + database.getParent() + " has files of a newer RocksDB than the rocksdbjni "
                             + loaded + " that the application uses, which would mistake them for corrupt. The data was"
                             + " not changed. Use rocksdbjni 11.1 or newer in the application's build");
+        }
+    }
+
+    /**
+     * Returns true if an older version has emptied blocks of a file, and has not rewritten it yet. Such a file has fewer entries
+     * than its properties state, which a compaction must not take for corruption.
+     */
+    public static boolean hasEditedTables(Path database) {
+        try {
+            return read(database.resolve("REPAIRED"))
+                    .lines()
+                    .anyMatch(name -> new File(database.toFile(), name).exists());
+        } catch (IOException e) {
+            return false;
         }
     }
 

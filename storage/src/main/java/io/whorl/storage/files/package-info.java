@@ -1,5 +1,5 @@
 /**
- * The formats of a database's tables, logs and manifest, for the checks and repairs that RocksDB's Java binding does not offer.
+ * The checks of a database's tables, logs and manifest, and the scan of damaged tables. Only RocksDB writes these files.
  * This package is not API.
  *
  * <p>Entry class: {@link io.whorl.storage.files.TableFile}. Of the other

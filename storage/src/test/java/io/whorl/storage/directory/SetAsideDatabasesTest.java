@@ -21,13 +21,13 @@ class SetAsideDatabasesTest {
         }
         Path dump = Files.createFile(directory.resolve("damaged-1/dump.txt"));
         assertThat(setAside.deleteDiscardedFile()).isFalse();
-        assertThat(setAside.occupiedDirectories()).hasSize(2);
+        assertThat(setAside.databases()).hasSize(2);
 
         for (Path database : setAside.databases()) {
             setAside.discard(database);
         }
         while (setAside.deleteDiscardedFile()) {
-            assertThat(setAside.occupiedDirectories()).isEmpty();
+            assertThat(setAside.databases()).isEmpty();
         }
 
         assertThat(dump.getParent().toFile().list()).containsExactly("dump.txt");

@@ -48,8 +48,8 @@ final class DamagedFileCleanup {
 
     /** Names the damaged files that are on the disk, with whatever was deleted since. Callable on any thread. */
     Optional<String> purgeObstacle() {
-        return replacement.setAside().occupiedDirectories().stream()
-                .map(Path::toString)
+        return replacement.setAside().databases().stream()
+                .map(database -> database.getParent().toString())
                 .reduce((first, second) -> first + " and " + second)
                 .map(directories -> "the files that were set aside in " + directories
                         + " may have writes that no other member has. They stay even if their keys are deleted."

@@ -103,7 +103,8 @@ final class NodeSupervisor {
                 node.monitor(), rollingRestart, lane, config.nanos(HostOptions.START_TIMEOUT) / 2);
         this.replacement = resources
                 .replacement()
-                .map(own -> new ReplacementMonitor(own, node, lane, damage -> onDamaged(own, damage)));
+                .map(own -> new ReplacementMonitor(
+                        own, node, storage.lossConsent(), lane, damage -> onDamaged(own, damage)));
     }
 
     /** @throws StartFailedException if the protocol cannot start; the node is then closed */

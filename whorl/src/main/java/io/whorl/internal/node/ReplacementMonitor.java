@@ -26,24 +26,28 @@ final class ReplacementMonitor {
     /** Under constant writes, the peers may never be known to have all of them. */
     private static final int MAX_HAND_OVER_POLLS = 600;
 
-    private static final int POLLS_BEFORE_WARNING = 60;
+    /** Damaged nodes that have waited this long may need each other, so each repairs what it can. */
+    private static final int MAX_POLLS_FOR_PEERS = 60;
 
     private final SelfReplacement replacement;
     private final NodeMonitor node;
     private final ReplicaSurvey survey;
     private final DamagedFileCleanup cleanup;
+    private final LossConsent consent;
     private final Lane lane;
     private final Consumer<StorageException> stop;
     private int handOverPolls;
     private int pollsForPeers;
     private volatile boolean started;
 
-    ReplacementMonitor(SelfReplacement replacement, Node node, Lane lane, Consumer<StorageException> stop) {
+    ReplacementMonitor(
+            SelfReplacement replacement, Node node, LossConsent consent, Lane lane, Consumer<StorageException> stop) {
 
         this.replacement = replacement;
         this.node = node.monitor();
         this.survey = node.dataReports().survey();
         this.cleanup = new DamagedFileCleanup(replacement, node, lane);
+        this.consent = consent;
         this.lane = lane;
         this.stop = stop;
     }
@@ -77,11 +81,13 @@ final class ReplacementMonitor {
     private void poll() {
         ClusterState state = node.state().orElseThrow();
         boolean hasNote = replacement.note(state, node.id());
+        consent.setReplaceable(hasNote && pollsForPeers < MAX_POLLS_FOR_PEERS);
         Optional<StorageException> damage = hasNote ? replacement.damage() : Optional.empty();
         if (damage.isPresent() && isReplaceable()) {
             node.collectStatus(new LaneResults<>(node, lane, lanes -> stopIfHandedOver(lanes, damage.get())));
         } else {
             handOverPolls = 0;
+            pollsForPeers = damage.isPresent() ? pollsForPeers : 0;
             survey.withdrawStop();
             lane.schedule(POLL_NANOS, this::poll);
         }
@@ -96,7 +102,7 @@ final class ReplacementMonitor {
     private void stopIfHandedOver(List<LaneStatus> lanes, StorageException damage) {
         boolean isAhead = hasHints() || lanes.stream().anyMatch(ReplacementMonitor::hasWritesToPassOn);
         boolean mayStop = survey.requestStop() && isReplaceable();
-        if (!mayStop && ++pollsForPeers == POLLS_BEFORE_WARNING) {
+        if (!mayStop && ++pollsForPeers == MAX_POLLS_FOR_PEERS) {
             LOG.warn(
                     "The database of node {} cannot be repaired, but is not replaced while another damaged member needs its replicas or goes first. Check the status of the members",
                     node.id());

@@ -72,11 +72,6 @@ final class CountingStorageEngine implements StorageEngine {
     }
 
     @Override
-    public List<byte[]> prepareSalvage(byte[] from, byte[] to, int maxKeys) {
-        return storage.prepareSalvage(from, to, maxKeys);
-    }
-
-    @Override
     public LossConsent lossConsent() {
         return storage.lossConsent();
     }

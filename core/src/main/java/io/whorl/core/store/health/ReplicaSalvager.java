@@ -20,9 +20,6 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Record;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
 
 /**
  * Saves the readable data of a quarantined replica, in two passes of small steps.
@@ -68,7 +65,7 @@ final class ReplicaSalvager {
 
     /**
      * Returns the number of unreadable entries that were removed. A range that the storage engine could not scan counts
-     * once per step.
+     * as one.
      */
     long removed() {
         return removed;
@@ -169,45 +166,14 @@ final class ReplicaSalvager {
             return last;
         } catch (StorageException e) {
             requireBeyondRepair(e);
-        }
-        pendingRemovals++;
-        byte[] rest = last == null ? prefix : ReplicaKeys.after(last);
-        List<byte[]> keys = space == Space.RECORDS ? storage.prepareSalvage(rest, end, maxEntries) : List.of();
-        if (keys.isEmpty()) {
             // The engine cannot scan past the corruption and does not report where it ends, so remove the rest.
-            batch.deleteRange(space, rest, end);
+            batch.deleteRange(space, last == null ? prefix : ReplicaKeys.after(last), end);
+            pendingRemovals++;
             return null;
         }
-        return keepOnly(keys, rest, batch, filter);
     }
 
-    /** Replaces a range that cannot be scanned with the readable records among its keys. Returns the last key of this step. */
-    private byte[] keepOnly(List<byte[]> keys, byte[] from, WriteBatch batch, EntryFilter filter) {
-        List<Map.Entry<byte[], byte[]>> readable = new ArrayList<>();
-        byte[] last = from;
-        for (int i = 0, bytes = 0; i < keys.size() && bytes < MAX_STEP_BYTES; i++) {
-            last = keys.get(i);
-            try {
-                byte[] value = storage.get(Space.RECORDS, last);
-                if (value != null) {
-                    readable.add(Map.entry(last, value));
-                    bytes += last.length + value.length;
-                }
-            } catch (StorageException e) {
-                requireBeyondRepair(e);
-            }
-        }
-        batch.deleteRange(Space.RECORDS, from, ReplicaKeys.after(last));
-        for (Map.Entry<byte[], byte[]> entry : readable) {
-            batch.put(Space.RECORDS, entry.getKey(), entry.getValue());
-            if (!isKept(filter, entry.getKey(), entry.getValue())) {
-                batch.delete(Space.RECORDS, entry.getKey());
-            }
-        }
-        return last;
-    }
-
-    /** Giving up a range is the last resort, because this replica may have the only copy of its entries. */
+    /** Giving up a range is the last resort, because this replica may have the only copy of its intact entries. */
     private void requireBeyondRepair(StorageException e) {
         if (StorageFailure.requireCorruption(e).isRepairable()
                 || !storage.lossConsent().coversRange(id)) {

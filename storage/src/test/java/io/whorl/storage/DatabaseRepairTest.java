@@ -31,11 +31,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 
 /** Damages a database of three replicas, whose newer file overwrites the even keys and deletes the odd ones. */
-class TableRepairTest {
+class DatabaseRepairTest {
     private static final int KEYS = 300;
     private static final int OLD = 1;
     private static final int NEW = 2;
@@ -121,7 +120,10 @@ class TableRepairTest {
                 return Files.notExists(file);
             });
             quarantine(engine, 150);
-            assertThat(engine.get(space, key(150))).isNull();
+            assertThat(engine.get(space, key(120))).isNull();
+            assertThat(engine.get(space, key(150)))
+                    .as("the copy may find the block in the cache")
+                    .isEqualTo(stored(engine, 150));
         }
     }
 
@@ -171,8 +173,8 @@ class TableRepairTest {
 
             engine.lossConsent().setAccepted(replica(250), true);
             awaitGone(file);
-            assertThat(engine.purgeObstacle()).isEmpty();
-            assertThat(directory.resolve("damaged-1/repaired-tables").resolve(file.getFileName()))
+            await("the end of the repair").until(() -> engine.purgeObstacle().isEmpty());
+            assertThat(directory.resolve("damaged-1/rocks").resolve(file.getFileName()))
                     .hasBinaryContent(damaged);
         }
     }
@@ -194,80 +196,105 @@ class TableRepairTest {
         assertThat(errors.get(0)).hasMessageContaining(file.getFileName().toString());
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"copy", "batch", "list", "move"})
-    void the_next_start_completes_a_repair_that_ended_after_a_step(String step) throws Exception {
+    @Test
+    void a_start_deletes_the_copy_of_an_interrupted_repair() throws Exception {
         writeFiles();
-        Path file = flip(150, NEW);
-        try (RocksHandles rocks = openHandles()) {
-            TableRepair repair = prepare(rocks, file);
-            if (step.equals("move")) {
-                install(repair);
-            } else if (!step.equals("copy")) {
-                Files.delete(file.resolveSibling("REPAIR-COPY"));
-                assertThatThrownBy(() -> install(repair)).isInstanceOf(IOException.class);
-            }
-            if (step.equals("batch")) {
-                Files.delete(file.resolveSibling("REPAIRED"));
-            }
-        }
-        try (StorageEngine engine = open()) {
-            if (step.equals("copy") || step.equals("batch")) {
-                assertThat(file.resolveSibling("REPAIR-COPY")).doesNotExist();
-                assertThatThrownBy(() -> scanAll(engine)).isInstanceOf(StorageException.class);
-            }
+        Path copy = Files.createDirectory(directory.resolve("REPAIR-COPY"));
+        Files.createFile(copy.resolve("000001.sst"));
+        Path olderCopy = Files.createFile(directory.resolve("rocks/REPAIR-COPY"));
+        open().close();
+        assertThat(List.of(copy, olderCopy)).noneMatch(Files::exists);
+    }
+
+    @Test
+    void keeps_the_entries_between_damaged_blocks_and_those_that_are_not_flushed() throws Exception {
+        writeFiles();
+        flip(120, NEW);
+        Path file = flip(180, NEW);
+        long position;
+        try (StorageEngine engine = openWithoutPeers()) {
+            position = engine.position();
+            engine.apply(
+                    new WriteBatch().put(space, key(180), value(180, NEW)).put(Space.HINTS, key(0), value(0, NEW)));
+            engine.lossConsent().setRestorable(replica -> true);
+            assertUnreadable(engine, 120);
             awaitGone(file);
-            awaitGone(file.resolveSibling("REPAIRED"));
-            assertThat(engine.get(Space.META, ReplicaKeys.health(replica(150)))).isNotNull();
-            quarantine(engine, 150);
-            assertLostOnlyAround(engine, 150);
+        }
+        try (StorageEngine engine = open()) {
+            assertThat(engine.position()).isGreaterThan(position);
+            assertThat(engine.get(Space.HINTS, key(0))).isEqualTo(value(0, NEW));
+            for (int i : List.of(108, 132, 150, 168, 180, 192)) {
+                assertThat(engine.get(space, key(i))).isEqualTo(value(i, NEW));
+            }
         }
     }
 
     @Test
-    void a_checkpoint_lists_the_files_that_have_emptied_blocks(@TempDir Path other) throws Exception {
+    void finds_the_end_of_a_gap_at_which_a_deleted_range_begins() throws Exception {
         writeFiles();
+        Path file = flip(150, NEW);
         try (StorageEngine engine = open()) {
-            // A pending repair keeps the list from being deleted.
-            engine.scan(space, key(0), null);
-            Path file = flip(150, NEW);
+            engine.apply(new WriteBatch().deleteRange(space, key(151), key(170)));
             assertUnreadable(engine, 150);
-            new RepairedTables(file.getParent()).add(file);
-
-            engine.checkpoint(other.resolve("copy").toString());
-
-            assertThat(new RepairedTables(other.resolve("copy/rocks")).names())
-                    .containsExactly(file.getFileName().toString());
+            awaitGone(file);
+            assertThat(engine.replicasWithLostEntries()).containsExactly(replica(150));
+            quarantine(engine, 150);
+            assertThat(engine.get(space, key(168))).isNull();
+            assertThat(engine.get(space, key(170))).isEqualTo(value(170, NEW));
         }
     }
 
     @Test
-    void keeps_a_block_that_has_become_readable_again() throws Exception {
+    void keeps_the_start_of_a_file_that_is_cut_short_while_it_is_open() throws Exception {
         writeFiles();
-        Path file = flip(150, NEW);
-        try (RocksHandles rocks = openHandles();
-                TableRepair repair = prepare(rocks, file)) {
-            Files.write(file, beforeFlip);
-            install(repair);
-        }
+        Path file = flip(298, NEW);
         try (StorageEngine engine = open()) {
-            assertThat(engine.get(space, key(151))).isNull();
-            assertThat(engine.get(space, key(150))).isEqualTo(value(150, NEW));
+            try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
+                bytes.setLength(bytes.length() * 5 / 6);
+            }
+            assertUnreadable(engine, 290);
+            awaitGone(file);
+            assertThat(engine.replicasWithLostEntries()).containsExactly(replica(290));
+            quarantine(engine, 290);
+            assertThat(engine.get(space, key(220))).isEqualTo(value(220, NEW));
+            assertThat(engine.get(space, key(291))).isNull();
         }
     }
 
     @Test
-    void rejects_a_copy_that_lacks_readable_keys(@TempDir Path other) throws Exception {
+    void keeps_the_database_if_the_copy_finds_damage_for_which_it_has_no_consent() throws Exception {
+        writeFiles();
+        flip(250, OLD);
+        Path file = flip(50, NEW);
+        try (StorageEngine engine = openWithoutPeers()) {
+            engine.lossConsent().setAccepted(replica(50), true);
+            assertUnreadable(engine, 50);
+            await("the attempt").until(() -> engine.replicasWithLostEntries().contains(replica(250)));
+            assertThat(file).exists();
+            assertThat(directory.resolve("damaged-1")).doesNotExist();
+
+            engine.lossConsent().setAccepted(replica(250), true);
+            awaitGone(file);
+        }
+    }
+
+    @Test
+    void leaves_a_copy_that_would_take_the_reserve_to_a_replacement_if_there_can_be_one() throws Exception {
         writeFiles();
         Path file = flip(150, NEW);
-        Path original = Files.copy(file, other.resolve("original"));
-        flip(50, NEW);
-        try (TableFile damaged = new TableFile(original);
-                TableFile copy = new TableFile(file)) {
-            copy.emptyDamagedBlocks();
-            assertThatThrownBy(() -> damaged.unreadableSpans(copy, new TableFile.KeySpan(key(0), key(KEYS - 1))))
-                    .hasMessageContaining("unreliable");
+        DamageMarker marker = new DamageMarker(file.getParent());
+        RocksOptions full = RocksOptions.defaults().withMinFreeBytes(Long.MAX_VALUE);
+        try (StorageEngine engine = RocksStorageEngine.open(directory, full, memory)) {
+            engine.lossConsent().setRestorable(replica -> true);
+            assertUnreadable(engine, 150);
+            await("the marker").until(() -> marker.table().isPresent());
+            assertThat(file).exists();
+
+            engine.lossConsent().setReplaceable(false);
+            engine.lossConsent().setRestorable(replica -> true);
+            awaitGone(file);
         }
+        assertThat(marker.table()).isEmpty();
     }
 
     @Test
@@ -282,8 +309,8 @@ class TableRepairTest {
                     rocks,
                     new FreeSpaceGuard(directory, 0),
                     new DirectoryLossSignal(),
-                    new HeapStorageEngine(),
-                    repair -> {
+                    new DatabaseRepair(rocks, new HeapStorageEngine(), new LossFence()),
+                    work -> {
                         if (attempts.incrementAndGet() == 1) {
                             throw new IOException("No space left on device");
                         }
@@ -298,19 +325,6 @@ class TableRepairTest {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"RECORDS, false", "DOTS, true"})
-    void intact_peers_allow_a_salvage_unless_a_dot_log_is_beyond_repair(Space damagedSpace, boolean waits)
-            throws Exception {
-        space = damagedSpace;
-        writeFiles();
-        Path file = flip(150, NEW);
-        new DamageMarker(file.getParent()).write(file.getFileName().toString());
-        try (StorageEngine engine = open()) {
-            assertThat(engine.lossConsent().delaysSalvage(replica(150))).isEqualTo(waits);
-        }
-    }
-
     @Test
     void marks_a_file_whose_damage_keeps_returning_and_forgets_it_once_it_is_compacted() throws Exception {
         writeFiles();
@@ -322,13 +336,18 @@ class TableRepairTest {
                     rocks,
                     new FreeSpaceGuard(directory, 0),
                     new DirectoryLossSignal(),
-                    new HeapStorageEngine(),
-                    repair -> true);
+                    new DatabaseRepair(rocks, new HeapStorageEngine(), new LossFence()),
+                    work -> true);
             while (damaged.report(TableFile.corruption("checksum mismatch in " + file))) {
                 damaged.check();
             }
             assertThat(new DamageMarker(file.getParent()).table())
                     .contains(file.getFileName().toString());
+
+            damaged.ledger().setAccepted(replica(150), true);
+            assertThat(damaged.ledger().coversRange(replica(150)))
+                    .as("a salvage would delete intact entries")
+                    .isFalse();
 
             rocks.db().compactRange(rocks.family(space));
             awaitGone(file);
@@ -367,38 +386,23 @@ class TableRepairTest {
     @Test
     void closes_while_a_repair_waits_for_a_cursor() throws Exception {
         writeFiles();
-        Path copy = flip(150, NEW).resolveSibling("REPAIR-COPY");
+        Path file = flip(150, NEW);
         try (StorageEngine engine = open()) {
             engine.scan(space, key(0), null);
             assertUnreadable(engine, 150);
-            await("the copy").until(() -> Files.exists(copy));
+            await("the examination").until(() -> engine.purgeObstacle().isPresent());
         }
-        assertThat(copy).doesNotExist();
+        assertThat(file).exists();
     }
 
     private RocksHandles openHandles() throws RocksDBException {
         return RocksHandles.open(directory.resolve("rocks"), RocksOptions.defaults(), memory, false);
     }
 
-    private TableRepair prepare(RocksHandles rocks, Path file) throws IOException, RocksDBException {
-        TableRepair repair = new TableRepair(
-                rocks, rocks.table(file.getFileName().toString()).orElseThrow(), space);
-        assertThat(repair.prepare()).isTrue();
-        return repair;
-    }
-
-    private static void install(TableRepair repair) throws IOException, RocksDBException {
-        try (StorageEngine replicas = new HeapStorageEngine()) {
-            replicas.apply(new WriteBatch().put(Space.META, ReplicaKeys.used(replica(150)), new byte[0]));
-            repair.install(replicas, new LossFence());
-        }
-    }
-
-    private void scanAll(StorageEngine engine) {
-        try (StorageEngine.Cursor cursor = engine.scan(space, key(0), null)) {
-            while (cursor.next()) {
-                cursor.value();
-            }
+    /** A scan bypasses the cache of records. */
+    private byte[] stored(StorageEngine engine, int number) {
+        try (StorageEngine.Cursor cursor = engine.scan(space, key(number), key(number + 1))) {
+            return cursor.next() ? cursor.value() : null;
         }
     }
 
