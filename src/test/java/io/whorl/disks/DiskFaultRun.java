@@ -81,7 +81,7 @@ final class DiskFaultRun {
         cluster.awaitHealthy();
     }
 
-    private static void makeScrubDue(Path directory) {
+    static void makeScrubDue(Path directory) {
         directory
                 .resolve("rocks/SCRUBBED")
                 .toFile()

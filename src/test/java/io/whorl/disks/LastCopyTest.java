@@ -8,6 +8,7 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.WhorlException;
 import io.whorl.storage.ClosedDirectory;
+import io.whorl.storage.directory.DamageMarker;
 import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
@@ -119,15 +121,15 @@ class LastCopyTest {
                     .hasBinaryContent(damaged);
         }
         try (Whorl node = single()) {
-            assertThat(bucket(node).count()).isGreaterThanOrEqualTo(KEYS);
+            assertThat(bucket(node).scan().keys().count()).isGreaterThanOrEqualTo(KEYS);
             assertThat(node.status().inDoubt()).isEmpty();
         }
         FileDamage.assertGone(root);
     }
 
     @ParameterizedTest
-    @EnumSource
-    void two_damaged_nodes_of_three_recover(TablePart part) throws Exception {
+    @CsvSource({"VALUES, false", "FILTER, false", "INDEX, false", "VALUES, true"})
+    void two_damaged_nodes_of_three_recover(TablePart part, boolean prefersReplacement) throws Exception {
         try (DiskCluster cluster = new DiskCluster(root)) {
             cluster.bootstrap();
             IntStream.range(0, KEYS)
@@ -136,7 +138,12 @@ class LastCopyTest {
             cluster.awaitReplicated();
             for (int node = 0; node < 2; node++) {
                 cluster.stop(node);
-                damage(largestTable(cluster.directory(node)), part);
+                Path table = largestTable(cluster.directory(node));
+                damage(table, part);
+                if (prefersReplacement) {
+                    new DamageMarker(table.getParent())
+                            .write(table.getFileName().toString());
+                }
             }
             IntStream.of(0, 1).forEach(cluster::start);
 

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -54,13 +55,19 @@ class RebuildOnFullDiskTest {
                 cluster.eventually("a put", () -> put(cluster.node(0), key, hasRegisters));
             }
 
+            String originalId = cluster.node(0).nodeId();
             cluster.stop(0);
             Path directory = cluster.directory(0);
-            FileDamage.OVERWRITTEN.inflict(
-                    FileDamage.files(directory, "MANIFEST-.*").get(0), 10);
-
+            // A repair of the values would not fit on the volume.
+            Path file = FileDamage.files(directory, hasRegisters ? "MANIFEST-.*" : ".*sst").stream()
+                    .max(Comparator.comparingLong(path -> path.toFile().length()))
+                    .orElseThrow();
+            FileDamage.OVERWRITTEN.inflict(file, 10);
+            DiskFaultRun.makeScrubDue(directory);
             IntStream.of(1, 2, 0).forEach(cluster::start);
 
+            cluster.eventually(
+                    "a new id", () -> assertThat(cluster.node(0).nodeId()).isNotEqualTo(originalId));
             cluster.awaitHealthy();
             cluster.eventually(
                     "the deletion",

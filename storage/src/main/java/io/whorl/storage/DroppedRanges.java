@@ -18,9 +18,11 @@ final class DroppedRanges {
     private final RocksHandles rocks;
     private final AtomicLong bytes = new AtomicLong();
     private final RecentDeletes places = new RecentDeletes();
+    private final ObsoleteBytes entries;
 
     DroppedRanges(RocksHandles rocks) {
         this.rocks = rocks;
+        this.entries = new ObsoleteBytes(rocks);
     }
 
     /**
@@ -54,6 +56,11 @@ final class DroppedRanges {
     /** Returns where the ranges begin. */
     RecentDeletes places() {
         return places;
+    }
+
+    /** Returns the corresponding estimate for single entries. */
+    ObsoleteBytes entries() {
+        return entries;
     }
 
     void reset() {

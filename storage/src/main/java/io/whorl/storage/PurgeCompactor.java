@@ -203,12 +203,15 @@ final class PurgeCompactor implements AutoCloseable {
     private void check() {
         long fileBytes = total(SST_BYTES_PROPERTY);
         space.reserveFor(fileBytes);
+        long spareBytes = space.spareBytes();
+        dropped.entries().setMeasuring(spareBytes < 0);
         PurgeSample sample = new PurgeSample(
                 System.nanoTime(),
                 rocks.db().getLatestSequenceNumber(),
                 fileBytes,
                 dropped.bytes(),
-                space.spareBytes(),
+                dropped.entries().total(),
+                spareBytes,
                 space.reserveBytes());
         boolean isDue = schedule.isDue(sample) || (requiredBytes > 0 && space.admitsPurge(requiredBytes));
         if (withheld.isSuspended() ? withheld.mayResume(capacity(), sample.nanos(), sample.spareBytes() < 0) : isDue) {

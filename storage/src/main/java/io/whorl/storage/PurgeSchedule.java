@@ -3,7 +3,7 @@ package io.whorl.storage;
 import java.time.Duration;
 
 /**
- * Decides when {@link PurgeCompactor} runs. There are three reasons:
+ * Decides when {@link PurgeCompactor} runs. There are four reasons:
  *
  * <ul>
  *   <li><b>Something has changed.</b> The delay grows with the size of the database, which limits the average compaction
@@ -14,7 +14,9 @@ import java.time.Duration;
  *       their streams. During a long move it stops waiting after ten times the minimum delay.
  *   <li><b>Space is short:</b> less than twice the reserve is free. A purge runs whenever writes have taken another
  *       half of the reserve, or half of the spare space if that is less.
- *       Once writes are rejected, it runs after every change.
+ *   <li><b>The disk is full.</b> A purge runs at once, and again after every drop. Deletes of single keys touch nearly all files,
+ *       so they have to free a fiftieth of them, or a fifth of the reserve if that is less. The purge then waits for a pause in
+ *       the deletes, but not beyond the minimum delay or five times that amount.
  * </ul>
  *
  * <p>Times are in nanoseconds, on any monotonic clock.
@@ -51,11 +53,18 @@ final class PurgeSchedule {
      * @param sequence the sequence number of the latest write
      * @param fileBytes the size of the table files
      * @param droppedBytes the value of {@link DroppedRanges#bytes}
+     * @param obsoleteBytes the value of {@link ObsoleteBytes#total}, which grows only while writes are rejected
      * @param spareBytes the free space beyond the reserve; negative while writes are rejected
      * @param reserveBytes the space that writes must leave free
      */
     record PurgeSample(
-            long nanos, long sequence, long fileBytes, long droppedBytes, long spareBytes, long reserveBytes) {
+            long nanos,
+            long sequence,
+            long fileBytes,
+            long droppedBytes,
+            long obsoleteBytes,
+            long spareBytes,
+            long reserveBytes) {
         boolean isShortOfSpace() {
             return spareBytes < reserveBytes;
         }
@@ -66,11 +75,16 @@ final class PurgeSchedule {
     /** A purge for dropped data rewrites at most this many bytes for each byte that it frees. */
     private static final int DROPPED_DIVISOR = 10;
 
+    /** On a full disk, a purge is worthwhile if it frees this many times less than that. */
+    private static final int FULL_DISK_DIVISOR = 5;
+
     private final PurgeDelay delay;
     private final long openedAt;
     private long purgedSequence = -1;
     private long purgedDroppedBytes;
     private long seenDroppedBytes;
+    private long purgedObsoleteBytes;
+    private long seenObsoleteBytes;
     private long changedAt;
     private long lastDropAt;
 
@@ -78,6 +92,9 @@ final class PurgeSchedule {
     private long belowThresholdAt;
 
     private boolean hasFailed;
+
+    /** Whether the disk has been full since a successful purge began, so that all later changes have been measured. */
+    private boolean isMeasured;
 
     /** The most spare space since the last purge. */
     private long peakSpareBytes = Long.MAX_VALUE;
@@ -105,7 +122,10 @@ final class PurgeSchedule {
             lastDropAt = now;
         }
         peakSpareBytes = Math.max(peakSpareBytes, sample.spareBytes());
-        if (sample.sequence() != purgedSequence && needsSpace(sample)) {
+        isMeasured &= sample.spareBytes() < 0;
+        boolean makesRoom = isMeasured ? isWorthwhile(sample) : needsSpace(sample);
+        seenObsoleteBytes = sample.obsoleteBytes();
+        if (sample.sequence() != purgedSequence && makesRoom) {
             return true;
         }
         if (now - changedAt >= delay.forSize(sample.fileBytes()).toNanos()
@@ -119,6 +139,14 @@ final class PurgeSchedule {
         boolean paused = now - lastDropAt >= delay.pauseInDrops().toNanos();
         return (paused && !hasFailed)
                 || now - belowThresholdAt >= delay.maxWaitForPause().toNanos();
+    }
+
+    private boolean isWorthwhile(PurgeSample sample) {
+        long obsolete = sample.obsoleteBytes() - purgedObsoleteBytes;
+        long ample = Math.min(sample.fileBytes() / DROPPED_DIVISOR, sample.reserveBytes());
+        boolean hasWaited = sample.obsoleteBytes() == seenObsoleteBytes
+                || sample.nanos() - changedAt >= delay.min().toNanos();
+        return unpurgedBytes(sample) > 0 || obsolete >= (hasWaited ? ample / FULL_DISK_DIVISOR : ample);
     }
 
     private boolean needsSpace(PurgeSample sample) {
@@ -143,7 +171,9 @@ final class PurgeSchedule {
         belowThresholdAt = start.nanos();
         peakSpareBytes = 0;
         hasFailed = !succeeded;
+        isMeasured = succeeded && start.spareBytes() < 0;
         if (succeeded) {
+            purgedObsoleteBytes = start.obsoleteBytes();
             purgedSequence = start.sequence();
             purgedDroppedBytes = start.droppedBytes();
         }

@@ -344,6 +344,7 @@ public final class RocksStorageEngine implements StorageEngine {
         try {
             wal.rejectAfterFailure();
             admission.admit(batch);
+            dropped.entries().count(batch.changes());
             if (fence.isEmpty()) {
                 journal.apply(batch.changes());
             } else {

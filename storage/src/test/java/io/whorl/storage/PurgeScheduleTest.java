@@ -21,7 +21,7 @@ class PurgeScheduleTest {
         for (long second = 1; second <= seconds; second++) {
             long dropped = droppedMib.applyAsLong(second) * MIB;
             PurgeSample sample = new PurgeSample(
-                    Duration.ofSeconds(second).toNanos(), dropped, 2_000 * MIB, dropped, 9_000 * MIB, 100 * MIB);
+                    Duration.ofSeconds(second).toNanos(), dropped, 2_000 * MIB, dropped, 0, 9_000 * MIB, 100 * MIB);
             if (schedule.isDue(sample)) {
                 purges.add(second);
                 schedule.onPurged(sample, succeed);
@@ -37,7 +37,7 @@ class PurgeScheduleTest {
 
     private static PurgeSample sample(long second, long sequence, long spareMib) {
         return new PurgeSample(
-                Duration.ofSeconds(second).toNanos(), sequence, 2_000 * MIB, 0, spareMib * MIB, 100 * MIB);
+                Duration.ofSeconds(second).toNanos(), sequence, 2_000 * MIB, 0, 0, spareMib * MIB, 100 * MIB);
     }
 
     @Test
@@ -47,12 +47,48 @@ class PurgeScheduleTest {
         assertThat(schedule.isDue(sample(800, 1, 9_000))).isTrue();
     }
 
-    @Test
-    void purges_a_full_disk_after_every_change() {
+    /** Returns the seconds at which a full disk is purged, given the MiB that have been deleted by each second. */
+    private static List<Long> purgesWhileFull(long seconds, LongUnaryOperator deletedMib) {
         PurgeSchedule schedule = new PurgeSchedule(PurgeDelay.DEFAULT, 0, Duration.ZERO);
-        schedule.onPurged(sample(1, 1, -1), true);
-        assertThat(schedule.isDue(sample(7, 1, -1))).isFalse();
-        assertThat(schedule.isDue(sample(13, 2, -1))).isTrue();
+        List<Long> purges = new ArrayList<>();
+        for (long second = 0; second <= seconds; second++) {
+            long deleted = deletedMib.applyAsLong(second) * MIB;
+            PurgeSample sample = new PurgeSample(
+                    Duration.ofSeconds(second).toNanos(), deleted, 2_000 * MIB, 0, deleted, -1, 100 * MIB);
+            if (schedule.isDue(sample)) {
+                purges.add(second);
+                schedule.onPurged(sample, true);
+            }
+        }
+        return purges;
+    }
+
+    @Test
+    void leaves_a_few_deletes_on_a_full_disk_to_the_normal_delay() {
+        assertThat(purgesWhileFull(9_000, second -> Math.min(second, 19))).containsExactly(0L, 8_000L);
+    }
+
+    @Test
+    void purges_a_full_disk_once_after_a_series_of_deletes() {
+        assertThat(purgesWhileFull(9_000, second -> Math.min(second, 30))).containsExactly(0L, 31L);
+    }
+
+    @Test
+    void purges_a_full_disk_during_deletes_that_never_pause() {
+        assertThat(purgesWhileFull(130, second -> second)).containsExactly(0L, 60L, 120L);
+        assertThat(purgesWhileFull(25, second -> 10 * second)).containsExactly(0L, 10L, 20L);
+    }
+
+    @Test
+    void purges_a_full_disk_after_a_drop_and_after_changes_that_were_not_measured() {
+        PurgeSchedule schedule = new PurgeSchedule(PurgeDelay.DEFAULT, 0, Duration.ZERO);
+        schedule.onPurged(sample(0, 1, -1), true);
+        assertThat(schedule.isDue(new PurgeSample(1, 2, 2_000 * MIB, MIB, 0, -1, 100 * MIB)))
+                .isTrue();
+
+        schedule.onPurged(sample(1, 2, -1), true);
+        assertThat(schedule.isDue(sample(7, 3, 1))).isFalse();
+        assertThat(schedule.isDue(sample(13, 4, -1))).isTrue();
     }
 
     @Test

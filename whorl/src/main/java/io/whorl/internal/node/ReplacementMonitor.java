@@ -6,6 +6,7 @@ import io.whorl.core.node.Node;
 import io.whorl.core.node.NodeMonitor;
 import io.whorl.core.shard.LaneStatus;
 import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.host.SelfReplacement;
