@@ -13,7 +13,9 @@ import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.storage.directory.DamageMarker;
+import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLossSignal;
+import io.whorl.storage.directory.SetAsideDatabases;
 import io.whorl.storage.files.TableFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -194,6 +196,30 @@ class DatabaseRepairTest {
         }
         assertThat(errors).hasSize(1);
         assertThat(errors.get(0)).hasMessageContaining(file.getFileName().toString());
+    }
+
+    @Test
+    void the_original_returns_after_a_crash_but_not_in_the_place_of_later_writes() throws Exception {
+        writeFiles();
+        Path file = flip(150, NEW);
+        byte[] durable = Files.readAllBytes(directory.resolve("DURABLE"));
+        try (StorageEngine engine = open()) {
+            assertUnreadable(engine, 150);
+            awaitGone(file);
+            quarantine(engine, 150);
+        }
+        SetAsideDatabases setAside = new SetAsideDatabases(new DataDirectory(directory));
+        Files.move(file.getParent(), directory.resolve("REPAIR-COPY"));
+        assertThat(setAside.isMoveInterrupted()).isFalse();
+
+        Files.write(directory.resolve("DURABLE"), durable);
+        assertThat(setAside.isMoveInterrupted()).isTrue();
+        setAside.putBack();
+        try (StorageEngine engine = open()) {
+            awaitGone(file);
+            quarantine(engine, 150);
+            assertLostOnlyAround(engine, 150);
+        }
     }
 
     @Test

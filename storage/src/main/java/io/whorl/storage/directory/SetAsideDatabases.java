@@ -46,6 +46,15 @@ public final class SetAsideDatabases {
         return databases().stream().reduce((older, newer) -> newer);
     }
 
+    /** Returns true if the node's database is missing because of a crash, and has not been lost after later writes. */
+    public boolean isMoveInterrupted() {
+        long synced = DurableMarker.sequenceIn(data.durableMarker()).orElse(0);
+        return Files.notExists(data.database())
+                && latest().map(database -> new DataDirectory(database.getParent()).durableMarker())
+                        .filter(marker -> DurableMarker.sequenceIn(marker).orElse(synced) >= synced)
+                        .isPresent();
+    }
+
     /** Moves the node's closed database aside, so that the next engine creates a new one. */
     public void setAside() throws IOException {
         setAside(PREFIX);

@@ -19,7 +19,6 @@ import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.SetAsideDatabases;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -70,8 +69,8 @@ public final class SelfReplacement {
      * @param address returns the address at which the other nodes reach this one, if any
      */
     StorageEngine open(Supplier<Optional<Address>> address) {
-        if (Files.notExists(database) && setAside.latest().isPresent()) {
-            putBack(); // A crash has interrupted a move.
+        if (setAside.isMoveInterrupted()) {
+            putBack();
         }
         StorageEngine engine;
         try {
