@@ -5,6 +5,7 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.storage.PurgePass.PurgeSlice;
 import io.whorl.storage.PurgeSchedule.PurgeDelay;
 import io.whorl.storage.PurgeSchedule.PurgeSample;
+import io.whorl.storage.WithheldSpace.VolumeUsage;
 import io.whorl.storage.directory.BackgroundCheck;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLossSignal;
@@ -17,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
@@ -139,13 +139,8 @@ final class PurgeCompactor implements AutoCloseable {
                 + ", because rewriting them frees no space; delete the snapshots of the volume, or free some space";
     }
 
-    /** See {@link WithheldSpace}. A file that is deleted meanwhile counts twice rather than not at all. */
-    private long capacity() {
-        return Stream.ofNullable(rocks.database().toFile().listFiles())
-                        .flatMap(Arrays::stream)
-                        .mapToLong(File::length)
-                        .sum()
-                + space.spareBytes();
+    private VolumeUsage usage() {
+        return VolumeUsage.of(rocks.database(), space);
     }
 
     /** Called by a writer about once per megabyte, so that writes do not outrun the compactions that free space. */
@@ -214,7 +209,7 @@ final class PurgeCompactor implements AutoCloseable {
                 spareBytes,
                 space.reserveBytes());
         boolean isDue = schedule.isDue(sample) || (requiredBytes > 0 && space.admitsPurge(requiredBytes));
-        if (withheld.isSuspended() ? withheld.mayResume(capacity(), sample.nanos(), sample.spareBytes() < 0) : isDue) {
+        if (withheld.isSuspended() ? withheld.mayResume(usage(), sample.nanos(), isDue) : isDue) {
             Instant start = Instant.now();
             urgentBytes = sample.isShortOfSpace() ? fileBytes : 0;
             boolean drained = space.admitsDelete() && drainJournal.getAsBoolean();
@@ -258,12 +253,12 @@ final class PurgeCompactor implements AutoCloseable {
             }
             requiredBytes = 0;
             PurgePass pass = new PurgePass(rocks, sliceBytes(), dropped.places());
-            withheld.onPurgeStarted(capacity());
+            withheld.onPurgeStarted(usage());
             for (PurgeSlice slice = nextOf(pass); slice != null; slice = nextOf(pass)) {
                 rocks.db().compactRange(rocks.families().get(slice.family()), slice.from(), slice.to(), compactOptions);
                 rewriteMovedFiles(slice);
-                if (space.spareBytes() < space.reserveBytes()
-                        && withheld.suspendIfLost(capacity(), System.nanoTime())) {
+                withheld.onSlicePurged(usage());
+                if (space.spareBytes() < space.reserveBytes() && withheld.suspendIfLost(System.nanoTime())) {
                     LOG.warn("A purge is blocked: {}", describeSuspension());
                     return false;
                 }

@@ -1,21 +1,50 @@
 package io.whorl.storage;
 
 import io.whorl.storage.PurgeSchedule.PurgeDelay;
+import java.io.File;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Notices that the files which a purge replaces keep their space, as they do under a snapshot of the file system. Such a purge
  * would fill the disk that it is meant to free, so it is suspended once space is short.
  *
  * <p>The measure is the <em>capacity</em>: the spare space plus the size of the database's files. The node's own writes do not
- * change it. Another program's writes do, and look like a snapshot, so a suspended purge is tried again from time to time.
+ * change it. Another program's writes do, so a loss counts only if the files that a slice has deleted can explain it. Such
+ * writes can still look like a snapshot, so a suspended purge is tried again from time to time.
  */
 final class WithheldSpace {
 
     private static final Duration RETRY_WHILE_FULL = Duration.ofHours(1);
 
+    /** The spare space, and the size of each file of the database. */
+    record VolumeUsage(Map<String, Long> files, long spareBytes) {
+        /** A file that is deleted meanwhile counts twice rather than not at all. */
+        static VolumeUsage of(Path database, FreeSpaceGuard space) {
+            return new VolumeUsage(
+                    Stream.ofNullable(database.toFile().listFiles())
+                            .flatMap(Arrays::stream)
+                            .collect(Collectors.toMap(File::getName, File::length, Math::max)),
+                    space.spareBytes());
+        }
+
+        long capacity() {
+            return bytesOf(name -> true) + spareBytes;
+        }
+
+        long bytesOf(Predicate<String> names) {
+            return files.keySet().stream().filter(names).mapToLong(files::get).sum();
+        }
+    }
+
     private final long toleranceBytes;
-    private long capacityAtStart;
+    private VolumeUsage previous;
+    private long withheldBytes;
     private long capacityToResume;
     private long suspendedAt;
 
@@ -27,8 +56,18 @@ final class WithheldSpace {
         this.toleranceBytes = toleranceBytes;
     }
 
-    void onPurgeStarted(long capacity) {
-        capacityAtStart = capacity;
+    void onPurgeStarted(VolumeUsage usage) {
+        previous = usage;
+        withheldBytes = 0;
+    }
+
+    void onSlicePurged(VolumeUsage usage) {
+        long lost = previous.capacity() - usage.capacity();
+        long deleted = previous.bytesOf(name -> !usage.files().containsKey(name));
+        if (lost <= deleted + toleranceBytes) {
+            withheldBytes += Math.min(lost, deleted);
+        }
+        previous = usage;
     }
 
     void onPurgeCompleted() {
@@ -36,12 +75,11 @@ final class WithheldSpace {
     }
 
     /** Returns true if the running purge has cost space, and has to end. */
-    boolean suspendIfLost(long capacity, long nanos) {
-        long lost = capacityAtStart - capacity;
-        if (lost <= toleranceBytes) {
+    boolean suspendIfLost(long nanos) {
+        if (withheldBytes <= toleranceBytes) {
             return false;
         }
-        capacityToResume = capacity + lost / 2;
+        capacityToResume = previous.capacity() + withheldBytes / 2;
         suspendedAt = nanos;
         suspensions++;
         return true;
@@ -51,9 +89,21 @@ final class WithheldSpace {
         return suspensions > 0;
     }
 
-    /** Returns true if the suspended purge should be tried again. A node that rejects writes has less to lose. */
-    boolean mayResume(long capacity, long nanos, boolean isFull) {
-        Duration pause = isFull ? RETRY_WHILE_FULL : PurgeDelay.DEFAULT.max();
-        return capacity >= capacityToResume || (isFull && suspensions == 1) || nanos - suspendedAt >= pause.toNanos();
+    /**
+     * Returns true if the suspended purge should be tried again. A node that rejects writes has less to lose.
+     *
+     * @param isDue whether the schedule asks for a purge
+     */
+    boolean mayResume(VolumeUsage usage, long nanos, boolean isDue) {
+        boolean fitsTwice = usage.bytesOf(name -> true) <= usage.spareBytes();
+        if (fitsTwice || usage.capacity() >= capacityToResume) {
+            return true;
+        }
+        long waited = nanos - suspendedAt;
+        if (usage.spareBytes() < 0) {
+            return suspensions == 1 || previous.spareBytes() >= 0 || waited >= RETRY_WHILE_FULL.toNanos();
+        }
+        Duration pause = suspensions == 1 && isDue ? PurgeDelay.DEFAULT.min() : PurgeDelay.DEFAULT.max();
+        return waited >= pause.toNanos();
     }
 }

@@ -1,0 +1,54 @@
+package io.whorl.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.storage.WithheldSpace.VolumeUsage;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** A slice rewrites 10 of a database's 100 bytes, with 50 to spare. */
+class WithheldSpaceTest {
+    private final WithheldSpace withheld = new WithheldSpace(2);
+
+    @Test
+    void suspends_a_purge_until_the_space_of_its_input_is_back() {
+        assertThat(isSuspendedWith(40)).isTrue();
+        assertThat(withheld.mayResume(rewritten(40), 1, true)).isFalse();
+        assertThat(withheld.mayResume(rewritten(50), 1, true)).isTrue();
+    }
+
+    @Test
+    void does_not_take_the_file_of_another_program_for_a_snapshot() {
+        assertThat(isSuspendedWith(20)).isFalse();
+    }
+
+    @Test
+    void resumes_once_a_purge_cannot_fill_the_disk() {
+        assertThat(isSuspendedWith(40)).isTrue();
+        assertThat(withheld.mayResume(new VolumeUsage(Map.of("3.sst", 10L), 40), 1, true))
+                .isTrue();
+    }
+
+    @Test
+    void tries_again_once_when_a_purge_is_due_and_once_when_the_disk_is_full() {
+        long later = Duration.ofMinutes(5).toNanos();
+        assertThat(isSuspendedWith(40)).isTrue();
+        assertThat(withheld.mayResume(rewritten(40), later, false)).isFalse();
+        assertThat(withheld.mayResume(rewritten(40), later, true)).isTrue();
+
+        assertThat(isSuspendedWith(40)).isTrue();
+        assertThat(withheld.mayResume(rewritten(40), later, true)).isFalse();
+        assertThat(withheld.mayResume(rewritten(-1), later, true)).isTrue();
+    }
+
+    private boolean isSuspendedWith(long spareBytes) {
+        withheld.onPurgeStarted(new VolumeUsage(Map.of("1.sst", 10L, "2.sst", 90L), 50));
+        withheld.onSlicePurged(rewritten(spareBytes));
+        return withheld.suspendIfLost(0);
+    }
+
+    private static VolumeUsage rewritten(long spareBytes) {
+        return new VolumeUsage(Map.of("3.sst", 10L, "2.sst", 90L), spareBytes);
+    }
+}
