@@ -124,6 +124,20 @@ class WriterSuccessionTest {
     }
 
     @Test
+    void a_replica_that_has_missed_a_sweep_is_repaired_by_the_next() {
+        third.losesMessages = true;
+        assertThat(status(put(first, "a"))).contains(RegisterWriterStatus.APPLIED);
+        world.run(20_000);
+
+        third.losesMessages = false;
+        assertThat(status(put(first, "b"))).contains(RegisterWriterStatus.APPLIED);
+        world.run(20_000);
+
+        assertThat(new StoredRegisters(third.storage(), PARTITION).record(WorldNode.bytes("a")))
+                .isNotNull();
+    }
+
+    @Test
     void a_writer_does_not_settle_slots_that_it_does_not_know() {
         assertThat(status(settle(epoch + 1))).contains(RegisterWriterStatus.REFUSED);
     }
