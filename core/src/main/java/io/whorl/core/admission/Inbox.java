@@ -17,6 +17,7 @@ import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.DrainRate;
 import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.meter.Meters;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.runtime.GuardedLane;
 import io.whorl.core.runtime.NodeContext;
 import io.whorl.core.runtime.Outbox;
@@ -218,8 +219,12 @@ public final class Inbox<Q extends InboxRequest<?>> {
                 });
         if (delivery.message() instanceof ReplicaMessage.ForwardRequest forward) {
             rejectForward(delivery, forward);
-        } else if (delivery.message() instanceof PeerRequest request && request.request() != 0 && !isStuck()) {
-            rejectOverloaded(delivery, request);
+        } else if (delivery.message() instanceof PeerRequest request && request.request() != 0) {
+            if (isStuck()) {
+                rejectWhenRunning(delivery.from(), delivery.incarnation(), overloadRejection(request));
+            } else {
+                respond(delivery, overloadRejection(request));
+            }
         }
     }
 
@@ -232,10 +237,15 @@ public final class Inbox<Q extends InboxRequest<?>> {
         return since != null && lane.nanoTime() - since >= PeerMonitor.SILENCE_NANOS;
     }
 
-    private void rejectOverloaded(Delivery delivery, PeerRequest request) {
+    /** Without any response, the sender would wait until its deadline, however soon the lane runs again. */
+    private void rejectWhenRunning(NodeId sender, long incarnation, ReplicaMessage rejection) {
+        tryQueueRejection(() -> outbox.respond(sender, incarnation, context.epoch(), rejection));
+    }
+
+    private ReplicaMessage overloadRejection(PeerRequest request) {
         String detail = "node " + context.id() + " has " + queuedMessages.get() + " messages of " + queuedBytes.get()
                 + " bytes waiting for this partition's lane";
-        respond(delivery, request.reject(RejectionReason.OVERLOADED, detail));
+        return request.reject(RejectionReason.OVERLOADED, detail);
     }
 
     /**
@@ -259,19 +269,26 @@ public final class Inbox<Q extends InboxRequest<?>> {
      * gets no response, and its outcome is unknown to the sender.
      */
     private void rejectForward(Delivery delivery, ReplicaMessage.ForwardRequest forward) {
+        boolean isQueued = tryQueueRejection(() -> {
+            if (claimForward.test(delivery)) {
+                respond(delivery, overloadRejection(forward));
+            }
+        });
+        if (!isQueued) {
+            context.meters().add(Counter.FORWARDS_UNANSWERED);
+        }
+    }
+
+    private boolean tryQueueRejection(Runnable rejection) {
         if (queuedRejections.incrementAndGet() > limits.messages()) {
             queuedRejections.decrementAndGet();
-            context.meters().add(Counter.FORWARDS_UNANSWERED);
-            return;
+            return false;
         }
         lane.execute(() -> {
             queuedRejections.decrementAndGet();
-            context.runGuarded(() -> {
-                if (claimForward.test(delivery)) {
-                    rejectOverloaded(delivery, forward);
-                }
-            });
+            context.runGuarded(rejection);
         });
+        return true;
     }
 
     /**

@@ -20,6 +20,7 @@ import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
 import io.whorl.core.testing.WorldNode;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Predicate;
@@ -257,6 +258,23 @@ class SickReplicaTest extends KeyRaceFixture {
 
         assertThat(withoutUpdates.result).isNotNull();
         assertThat(withUpdates.isDone()).isFalse();
+    }
+
+    @Test
+    void writes_that_meet_the_full_inbox_of_a_stalled_lane_succeed_when_it_runs_again() {
+        for (int i = 0; i < 3; i++) {
+            world.node(i).options = config -> config.with(NodeOptions.INBOX, new InboxLimits(100, 1_000));
+        }
+        start(BucketOptions.builder());
+        first.taskNanos = 1_500 * TestWorld.MILLISECOND;
+        List<RecordingCallback<WriteResult>> puts = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            puts.add(second.write(bucket, KEY, Mutation.put(new byte[5_000], 0), 3));
+            world.run(5);
+            first.taskNanos = 0;
+        }
+
+        release(puts);
     }
 
     @Test
