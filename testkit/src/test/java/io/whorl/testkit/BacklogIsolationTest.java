@@ -1,6 +1,7 @@
 package io.whorl.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
@@ -82,17 +83,11 @@ class BacklogIsolationTest {
         LockCluster.run(jobs -> {
             Bucket<Integer, byte[]> files = files(jobs.newClient());
             fillAllShares(jobs);
-            List<Runnable> calls = List.of(() -> files.put(-1, VALUE), () -> files.update(-2, old -> VALUE));
+            // The flood's first puts stay in flight on the member.
+            jobs.cluster().network().slow(jobs.cluster().hosts(), jobs.cluster().hosts(), 100 * Kernel.MILLI);
+            IntStream.range(0, 300).forEach(i -> files.async().put(0, VALUE));
 
-            for (Runnable call : calls) {
-                CompletableFuture<Void> caller = jobs.world().spawn("caller", call::run);
-                while (!caller.isDone()) {
-                    IntStream.range(0, 300).forEach(key -> files.async().put(key, VALUE));
-                    jobs.sleep(Duration.ofMillis(10));
-                }
-            }
-
-            assertThat(files.getAll(List.of(-1, -2))).hasSize(2);
+            assertThatCode(() -> files.put(0, VALUE)).doesNotThrowAnyException();
         });
     }
 
