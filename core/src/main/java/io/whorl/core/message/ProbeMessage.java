@@ -2,9 +2,7 @@ package io.whorl.core.message;
 
 import io.whorl.core.message.value.Urgency;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.version.DotSet;
 import java.util.BitSet;
-import java.util.function.UnaryOperator;
 
 /** The messages with which a node samples one lane of a peer. See docs/internals/sick-nodes.md. */
 public sealed interface ProbeMessage extends ReplicaMessage {
@@ -17,16 +15,6 @@ public sealed interface ProbeMessage extends ReplicaMessage {
     @Override
     default ReplicaId replica() {
         return new ReplicaId(NO_BUCKET, partition());
-    }
-
-    @Override
-    default ProbeMessage mapDots(UnaryOperator<DotSet> mapper) {
-        return this;
-    }
-
-    @Override
-    default NamedDots namedDots() {
-        return NamedDots.NONE;
     }
 
     /**
@@ -52,6 +40,11 @@ public sealed interface ProbeMessage extends ReplicaMessage {
         @Override
         public long fingerprint() {
             return 0;
+        }
+
+        @Override
+        public long bytes() {
+            return MessageSizes.MESSAGE + vacancies.length() / Byte.SIZE;
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.whorl.core.coordinate.TestPreferenceList;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.coordinate.write.WriteForwarderTest;
 import io.whorl.core.message.HintMessage;
+import io.whorl.core.message.ProbeMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.Failure.GeneralFailure;
@@ -225,7 +226,7 @@ class SloppyReadTest {
         world.run(1_000);
         WorldNode caller = fallbacks.get(2);
         warmUp(caller);
-        world.loses = message -> message.is(ReplicaMessage.Read.class)
+        world.loses = message -> (message.is(ReplicaMessage.Read.class) || message.is(ProbeMessage.LaneProbe.class))
                 && (message.to() == replicaNodes.get(0) || message.to() == replicaNodes.get(1));
         long startedAt = world.now();
         assertThat(caller.values(bucket, "k", 2)).containsExactly("v");
