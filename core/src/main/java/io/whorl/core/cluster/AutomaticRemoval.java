@@ -121,17 +121,14 @@ final class AutomaticRemoval {
     /** @param done receives the failure, if the proposal has failed */
     void remove(NodeId member, Consumer<Optional<Failure>> done) {
         losses.warnBeforeChange(new ClusterChange.Remove(member));
-        membershipHost.change(new ClusterChange.Remove(member), TIMEOUT_NANOS, new Callback<>() {
-            @Override
-            public void onSuccess(ClusterState newState) {
-                LOG.debug("Node {}: member {} was removed", context.id(), member);
-                done.accept(Optional.empty());
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                done.accept(Optional.of(failure));
-            }
-        });
+        membershipHost.change(
+                new ClusterChange.Remove(member),
+                TIMEOUT_NANOS,
+                Callback.of(
+                        newState -> {
+                            LOG.debug("Node {}: member {} was removed", context.id(), member);
+                            done.accept(Optional.empty());
+                        },
+                        failure -> done.accept(Optional.of(failure))));
     }
 }

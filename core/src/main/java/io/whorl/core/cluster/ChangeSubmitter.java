@@ -68,17 +68,10 @@ public final class ChangeSubmitter {
             return;
         }
         long deadline = deadlineIn(timeoutNanos);
-        submit(new ClusterChange.RaiseLevel(level), timeoutNanos, new Callback<>() {
-            @Override
-            public void onSuccess(ClusterState raised) {
-                next.accept(nanosUntil(deadline));
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                callback.onFailure(failure);
-            }
-        });
+        submit(
+                new ClusterChange.RaiseLevel(level),
+                timeoutNanos,
+                Callback.of(raised -> next.accept(nanosUntil(deadline)), callback::onFailure));
     }
 
     /**
@@ -133,17 +126,9 @@ public final class ChangeSubmitter {
             createBucket(TransactionBucket.NAME, records, remainingNanos, created);
         };
         // Transactions also work without spare gates, which need every member to be connected and to support them.
-        Callback<ClusterState> onRaised = new Callback<>() {
-            @Override
-            public void onSuccess(ClusterState raised) {
-                create.accept(nanosUntil(deadline));
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                ensureLevel(ClusterLevel.TRANSACTIONS, nanosUntil(deadline), created, create);
-            }
-        };
+        Callback<ClusterState> onRaised = Callback.of(
+                raised -> create.accept(nanosUntil(deadline)),
+                failure -> ensureLevel(ClusterLevel.TRANSACTIONS, nanosUntil(deadline), created, create));
         submit(
                 new ClusterChange.RaiseLevel(ClusterLevel.SPARE_GATES),
                 Math.max(1, options.timeoutNanos() / 2),
@@ -182,7 +167,7 @@ public final class ChangeSubmitter {
     public void recoverFrom(List<NodeId> survivors, long timeoutNanos, Callback<ClusterState> callback) {
         runOnClusterLane(timeoutNanos, callback, remainingNanos -> {
             cluster.losses().warnBeforeRecovery(survivors);
-            cluster.membership().recover(survivors, remainingNanos, callback);
+            cluster.membership().protocol().recover(survivors, remainingNanos, callback);
         });
     }
 
@@ -203,8 +188,8 @@ public final class ChangeSubmitter {
         if (!failIfEnded(callback)) {
             context.ports()
                     .cluster()
-                    .execute(() ->
-                            runGuarded(callback, () -> cluster.membership().findNewest(callback)));
+                    .execute(() -> runGuarded(
+                            callback, () -> cluster.membership().protocol().findNewest(callback)));
         }
     }
 

@@ -96,7 +96,7 @@ public final class ClusterHost implements ClusterLink {
     public void drain(Runnable done) {
         drainProtocol.start(() -> {
             if (context.options().get(NodeOptions.PERSISTENT)
-                    || !context.runGuarded(() -> membership.handOverVote(done))) {
+                    || !context.runGuarded(() -> membership.protocol().handOverVote(done))) {
                 done.run();
             }
         });
@@ -201,7 +201,7 @@ public final class ClusterHost implements ClusterLink {
 
     @Override
     public void onPeerEpoch(NodeId peer, long epoch) {
-        membership.onPeerEpoch(peer, epoch);
+        membership.protocol().onPeerEpoch(peer, epoch);
     }
 
     @Override

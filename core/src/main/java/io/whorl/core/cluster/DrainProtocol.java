@@ -126,7 +126,7 @@ public final class DrainProtocol {
         }
         sendGoodbyes();
         testAllShards(
-                shard -> !shard.service.isCoordinating()
+                shard -> !shard.service.forwards.isCoordinating()
                         && !shard.requests.hasUnsettledWrite(write -> true, shard.context.now()),
                 done -> {
                     if (done && isReleased()) {

@@ -139,6 +139,7 @@ public final class IdentityGuard {
     private HandshakeRejection rejectOwnIdentity(Hello peer) {
         Address ownAddress = context.options().get(NodeOptions.ADVERTISE);
         Optional<Address> knownAddress = membershipHost
+                .protocol()
                 .storedState()
                 .flatMap(state -> state.member(context.id()))
                 .map(Member::address);
@@ -199,7 +200,9 @@ public final class IdentityGuard {
 
     private Optional<HandshakeRejection> checkAddress(PeerProcess last, Hello peer, Optional<Address> reachedAt) {
         ClusterState state = context.newestState();
-        if (state == null || last != null && last.incarnation == peer.incarnation() || membershipHost.isRelocating()) {
+        if (state == null
+                || last != null && last.incarnation == peer.incarnation()
+                || membershipHost.protocol().isRelocating()) {
             return Optional.empty();
         }
         long absentSince = last == null ? startedAt : last.disconnectedAt;

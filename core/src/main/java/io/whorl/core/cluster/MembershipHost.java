@@ -141,6 +141,11 @@ public final class MembershipHost implements MembershipContext {
         return ephemeralRemoval;
     }
 
+    /** Returns the protocol that this class hosts. */
+    public Membership protocol() {
+        return membership;
+    }
+
     public MembershipProblems problems() {
         return cluster.problems();
     }
@@ -150,10 +155,6 @@ public final class MembershipHost implements MembershipContext {
         return failureDetector;
     }
 
-    public void onPeerEpoch(NodeId from, long epoch) {
-        membership.onPeerEpoch(from, epoch);
-    }
-
     void change(ClusterChange change, long timeoutNanos, Callback<ClusterState> callback) {
         if (change.equals(new ClusterChange.Leave(context.id()))) {
             cluster.ephemeralLeave().onLeaveRequested();
@@ -161,73 +162,12 @@ public final class MembershipHost implements MembershipContext {
         membership.change(change, timeoutNanos, callback);
     }
 
-    void findNewest(Callback<ClusterState> callback) {
-        membership.findNewest(callback);
-    }
-
-    /** See {@link Membership#handOverVote}. */
-    void handOverVote(Runnable done) {
-        membership.handOverVote(done);
-    }
-
     boolean isClosing() {
         return cluster.drainProtocol().isDraining() || cluster.ephemeralLeave().isClosing();
     }
 
-    void ifVotersRespond(Runnable task) {
-        membership.ifVotersRespond(task);
-    }
-
-    void recover(List<NodeId> survivors, long timeoutNanos, Callback<ClusterState> callback) {
-        membership.recover(survivors, timeoutNanos, callback);
-    }
-
-    /** Returns the lineage that the current one has replaced, if any. Callable on any thread. */
-    public Optional<Long> previousLineage() {
-        return membership.previousLineage();
-    }
-
-    /**
-     * Returns the newest stored cluster state, even if this node does not participate in the cluster yet. Callable on
-     * any thread.
-     */
-    public Optional<ClusterState> storedState() {
-        return membership.storedState();
-    }
-
-    /**
-     * Returns true if this node has changed its address and has found no other member at the address in the cluster
-     * state. Callable on any thread.
-     */
-    boolean isRelocating() {
-        return membership.isRelocating();
-    }
-
-    /** Records that an address leads to this node itself. */
-    public void onOwnAddress(Address address) {
-        membership.onOwnAddress(address);
-    }
-
-    /** Records the addresses to which a host name resolves. */
-    public void onResolved(Address name, List<Address> addresses) {
-        membership.onResolved(name, addresses);
-    }
-
-    /** See {@link Membership#setRejection}. */
-    public void setRejection(Optional<String> reason) {
-        membership.setRejection(reason);
-    }
-
     public boolean hasRestarted() {
         return hasRestarted;
-    }
-
-    public boolean isRejected() {
-        return membership.isRejected();
-    }
-
-    public String waitingFor() {
-        return membership.waitingFor();
     }
 
     @Override

@@ -148,7 +148,7 @@ final class MoveProposer implements MoveReports {
         finished.retainAll(driven);
         if (waves.update(driven, lane.nanoTime())) {
             // Old owners stop serving reads until the voters have ended their moves, which a cut link would prevent.
-            cluster.membership().ifVotersRespond(() -> waves.begin(lane.nanoTime()));
+            cluster.membership().protocol().ifVotersRespond(() -> waves.begin(lane.nanoTime()));
         }
         if (!finished.isEmpty() && waves.hasStragglers(finished, lane.nanoTime())) {
             return; // The lanes repeat their reports.
@@ -195,18 +195,20 @@ final class MoveProposer implements MoveReports {
         proposed.removeAll(aborts);
         for (ClusterChange abort : aborts) {
             if (state.after(abort).verdict() == ClusterChange.APPLIED) {
-                cluster.membership().change(abort, TIMEOUT_NANOS, new Callback<>() {
-                    @Override
-                    public void onSuccess(ClusterState newState) {
-                        LOG.debug("Node {}: {} was applied", context.id(), abort);
-                    }
-
-                    @Override
-                    public void onFailure(Failure failure) {
-                        // The lane repeats its proposal.
-                        LOG.debug("Node {}: {} was not applied: {}", context.id(), abort, failure.detail());
-                    }
-                });
+                cluster.membership()
+                        .change(
+                                abort,
+                                TIMEOUT_NANOS,
+                                Callback.of(
+                                        newState -> LOG.debug("Node {}: {} was applied", context.id(), abort),
+                                        failure -> {
+                                            // The lane repeats its proposal.
+                                            LOG.debug(
+                                                    "Node {}: {} was not applied: {}",
+                                                    context.id(),
+                                                    abort,
+                                                    failure.detail());
+                                        }));
             }
         }
     }

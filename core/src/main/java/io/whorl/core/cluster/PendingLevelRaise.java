@@ -2,7 +2,6 @@ package io.whorl.core.cluster;
 
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.value.Callback;
-import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.runtime.NodeContext;
@@ -45,15 +44,8 @@ final class PendingLevelRaise {
             return;
         }
         ClusterChange raise = new ClusterChange.RaiseLevel(ClusterLevel.SPARE_GATES);
-        cluster.membership().change(raise, TIMEOUT_NANOS, new Callback<>() {
-            @Override
-            public void onSuccess(ClusterState raised) {}
-
-            @Override
-            public void onFailure(Failure failure) {
-                attemptAfter(RETRY_NANOS);
-            }
-        });
+        cluster.membership()
+                .change(raise, TIMEOUT_NANOS, Callback.of(raised -> {}, failure -> attemptAfter(RETRY_NANOS)));
     }
 
     private boolean areAllKnownToSupportIt(ClusterState state) {

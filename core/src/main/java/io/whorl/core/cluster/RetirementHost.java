@@ -13,7 +13,6 @@ import io.whorl.core.message.RetirementMessage.IncarnationsRequest;
 import io.whorl.core.message.RetirementMessage.IncarnationsResponse;
 import io.whorl.core.message.RetirementMessage.ReplicaFingerprint;
 import io.whorl.core.message.value.Callback;
-import io.whorl.core.message.value.Failure;
 import io.whorl.core.retirement.RetirementContext;
 import io.whorl.core.retirement.RetirementCoordinator;
 import io.whorl.core.retirement.RetirementCoordinator.RetirementSettings;
@@ -291,17 +290,14 @@ final class RetirementHost implements RetirementContext {
 
     @Override
     public void propose(ClusterChange change) {
-        membership.change(change, context.options().nanos(NodeOptions.RETIREMENT_INTERVAL) / 2, new Callback<>() {
-            @Override
-            public void onSuccess(ClusterState state) {
-                // The result shows in the next cluster state.
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                LOG.debug("{} was not applied: {}", change, failure);
-            }
-        });
+        membership.change(
+                change,
+                context.options().nanos(NodeOptions.RETIREMENT_INTERVAL) / 2,
+                Callback.of(
+                        state -> {
+                            // The result shows in the next cluster state.
+                        },
+                        failure -> LOG.debug("{} was not applied: {}", change, failure)));
     }
 
     @Override

@@ -40,7 +40,7 @@ import java.util.Optional;
  * <p>Source: docs/internals/cluster.md, "Local quorums during a move".
  */
 public final class HandoverCheck implements InFlightRequest {
-    /** The time after which a witness that has not confirmed the slots is asked again. */
+    /** The time after which a witness that has not confirmed the slots is asked again, also after a lost connection. */
     private static final long RETRY_NANOS = 200_000_000L;
 
     private final ShardContext shard;
@@ -165,11 +165,6 @@ public final class HandoverCheck implements InFlightRequest {
         if (!completion.isDeregistered()) {
             params.onStateChanged(state, slotsEpoch, this::fail, this::decide);
         }
-    }
-
-    @Override
-    public void onDisconnected(NodeId node) {
-        // The witness is asked again, until the deadline or the end of the move.
     }
 
     @Override

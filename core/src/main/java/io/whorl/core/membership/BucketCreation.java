@@ -27,18 +27,12 @@ public final class BucketCreation {
 
     /** Returns a callback for the change that passes the created bucket to the listener. */
     public Callback<ClusterState> changeCallback(Callback<BucketDefinition> listener) {
-        return new Callback<>() {
-            @Override
-            public void onSuccess(ClusterState state) {
-                Optional<BucketDefinition> bucket = state.bucket(change.name());
-                bucket.ifPresentOrElse(listener::onSuccess, () -> listener.onFailure(droppedFailure()));
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                listener.onFailure(failure);
-            }
-        };
+        return Callback.of(
+                state -> {
+                    Optional<BucketDefinition> bucket = state.bucket(change.name());
+                    bucket.ifPresentOrElse(listener::onSuccess, () -> listener.onFailure(droppedFailure()));
+                },
+                listener::onFailure);
     }
 
     private Failure droppedFailure() {

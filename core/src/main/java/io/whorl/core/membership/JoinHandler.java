@@ -225,20 +225,19 @@ final class JoinHandler {
                 joiner.address(),
                 replaces.map(lost -> ", replacing " + currentState.known().describe(lost))
                         .orElse(""));
-        changes.change(new ClusterChange.Admit(joiner, replaces), timeout, new Callback<>() {
-            @Override
-            public void onSuccess(ClusterState state) {
-                inFlight.remove(joiner.id());
-                context.send(from, new ClusterMessage.StateUpdate(state));
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                inFlight.remove(joiner.id());
-                // The obstacle may be gone when the node asks again. A permanent one is reported then.
-                context.send(from, new ClusterMessage.JoinDeferred(deferralReason(request, failure)));
-            }
-        });
+        changes.change(
+                new ClusterChange.Admit(joiner, replaces),
+                timeout,
+                Callback.of(
+                        state -> {
+                            inFlight.remove(joiner.id());
+                            context.send(from, new ClusterMessage.StateUpdate(state));
+                        },
+                        failure -> {
+                            inFlight.remove(joiner.id());
+                            // The obstacle may be gone when the node asks again. A permanent one is reported then.
+                            context.send(from, new ClusterMessage.JoinDeferred(deferralReason(request, failure)));
+                        }));
     }
 
     private void reject(NodeId from, String reason) {

@@ -65,21 +65,15 @@ final class VoteHandover {
     }
 
     private void refresh() {
-        stateRefresh.find(new Callback<>() {
-            @Override
-            public void onSuccess(ClusterState newest) {
-                if (newest.voters().contains(self) && !ended) {
-                    propose(newest);
-                } else {
-                    end();
-                }
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                giveUp(failure.detail());
-            }
-        });
+        stateRefresh.find(Callback.of(
+                newest -> {
+                    if (newest.voters().contains(self) && !ended) {
+                        propose(newest);
+                    } else {
+                        end();
+                    }
+                },
+                failure -> giveUp(failure.detail())));
     }
 
     private void propose(ClusterState state) {

@@ -98,12 +98,12 @@ public final class NodeMonitor {
 
     /** Describes what the node is waiting for while it belongs to no cluster. */
     public String waitingFor() {
-        return cluster.membership().waitingFor();
+        return cluster.membership().protocol().waitingFor();
     }
 
     /** Returns true if the latest handshake with another node has failed for a reason that waiting does not remove. */
     public boolean isRejected() {
-        return cluster.membership().isRejected();
+        return cluster.membership().protocol().isRejected();
     }
 
     /** See {@link io.whorl.core.cluster.MembershipProblems#current}. */

@@ -6,7 +6,6 @@ import io.whorl.core.feature.register.RegisterRange;
 import io.whorl.core.feature.scan.QuorumScan.ScanRange;
 import io.whorl.core.feature.scan.QuorumScan.ScanResult;
 import io.whorl.core.message.value.Callback;
-import io.whorl.core.message.value.Failure;
 import io.whorl.core.request.Gateway;
 import io.whorl.core.request.KeyRequest;
 import io.whorl.core.ring.BucketDefinition;
@@ -87,17 +86,13 @@ public final class ReplicaReadCheck {
         // Registers are read from a majority regardless of this quorum.
         int quorum = Math.max(
                 1, state.slots(bucket, pending.element().partition()).readers().size());
-        gateway.submit(bucket, request, CoordinatorOptions.of(quorum, TIMEOUT_NANOS), new Callback<>() {
-            @Override
-            public void onSuccess(P page) {
-                lane.schedule(0, () -> onPage(lastKey.apply(page)));
-            }
-
-            @Override
-            public void onFailure(Failure failure) {
-                lane.schedule(0, () -> onChecked.accept(false));
-            }
-        });
+        gateway.submit(
+                bucket,
+                request,
+                CoordinatorOptions.of(quorum, TIMEOUT_NANOS),
+                Callback.of(
+                        page -> lane.schedule(0, () -> onPage(lastKey.apply(page))),
+                        failure -> lane.schedule(0, () -> onChecked.accept(false))));
     }
 
     private void onPage(byte[] lastKey) {

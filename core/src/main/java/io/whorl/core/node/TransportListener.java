@@ -88,8 +88,9 @@ final class TransportListener implements Transport.Sink {
     @Override
     public Hello hello() {
         // Fall back to the stored state: a node that does not participate yet still belongs to its cluster.
-        ClusterState knownState =
-                context.state().or(() -> membershipHost.storedState()).orElse(null);
+        ClusterState knownState = context.state()
+                .or(() -> membershipHost.protocol().storedState())
+                .orElse(null);
         return new Hello(
                 context.options().get(NodeOptions.CLUSTER_NAME),
                 Optional.ofNullable(knownState).map(ClusterState::id),
@@ -98,7 +99,7 @@ final class TransportListener implements Transport.Sink {
                 context.epoch(),
                 context.options().get(NodeOptions.ADVERTISE),
                 knownState == null ? 0 : knownState.lineage(),
-                membershipHost.previousLineage(),
+                membershipHost.protocol().previousLineage(),
                 context.options().get(NodeOptions.LEVEL),
                 true,
                 false,
@@ -203,7 +204,7 @@ final class TransportListener implements Transport.Sink {
     @Override
     public void onRejected(HandshakeRejection rejection) {
         if (rejection.kind() != HandshakeRejectionType.NOT_YET) {
-            membershipHost.setRejection(Optional.of(rejection.reason()));
+            membershipHost.protocol().setRejection(Optional.of(rejection.reason()));
         }
         if (rejection.kind() == HandshakeRejectionType.OTHER_CLUSTER) {
             membershipHost.problems().onSecondCluster(rejection.reason());
@@ -219,17 +220,17 @@ final class TransportListener implements Transport.Sink {
 
     @Override
     public void onSelfConnection(Address address) {
-        runOnClusterLane(() -> membershipHost.onOwnAddress(address));
+        runOnClusterLane(() -> membershipHost.protocol().onOwnAddress(address));
     }
 
     @Override
     public void onResolved(Address name, List<Address> addresses) {
-        runOnClusterLane(() -> membershipHost.onResolved(name, addresses));
+        runOnClusterLane(() -> membershipHost.protocol().onResolved(name, addresses));
     }
 
     @Override
     public void onConnected(NodeId peer, long peerIncarnation) {
-        membershipHost.setRejection(Optional.empty());
+        membershipHost.protocol().setRejection(Optional.empty());
         membershipHost.problems().onConnected(peer);
         membershipHost.identityGuard().onConnected(peer, peerIncarnation);
         outbox.monitor().onConnected(peer);
@@ -387,7 +388,7 @@ final class TransportListener implements Transport.Sink {
                 || envelope.message() instanceof LivenessMessage;
         if (isPeriodic || envelope.epoch() > Math.max(context.epoch(), highestPeerEpoch)) {
             highestPeerEpoch = Math.max(highestPeerEpoch, envelope.epoch());
-            runOnClusterLane(() -> membershipHost.onPeerEpoch(from, envelope.epoch()));
+            runOnClusterLane(() -> membershipHost.protocol().onPeerEpoch(from, envelope.epoch()));
         }
     }
 }

@@ -23,7 +23,7 @@ import io.whorl.core.version.DotSet;
 import java.util.function.Consumer;
 
 /** Coordinates the writes that other nodes forward to this lane's replicas, each at most once. */
-final class ForwardService {
+public final class ForwardService {
     private final ShardContext shard;
     private final UpdateOrder order;
     private final SubtotalClaims claims;
@@ -40,11 +40,12 @@ final class ForwardService {
         this.cluster = cluster;
     }
 
-    boolean isCoordinating() {
+    /** Returns true if this lane is coordinating a write for another node. */
+    public boolean isCoordinating() {
         return coordinatedWrites > 0;
     }
 
-    /** See {@link ReplicaService#claimForward}. */
+    /** Marks the id of a forward as used, so that no duplicate is executed. Returns true if it was new, and so may be rejected. */
     boolean claim(Delivery forward) {
         return forwards.record(forward.incarnation(), forward.message().request()) == ForwardStatus.NEW;
     }

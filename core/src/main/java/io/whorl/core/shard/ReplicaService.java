@@ -51,7 +51,7 @@ public final class ReplicaService {
     private final Runnable onQuarantine;
     private final AntiEntropy antiEntropy;
     private final HintService hints;
-    private final ForwardService forwards;
+    public final ForwardService forwards;
     private final ConflictReportCache conflictReports = new ConflictReportCache();
     private final QueryQueue queries;
 
@@ -107,11 +107,6 @@ public final class ReplicaService {
             access.withReplica(
                     delivery, stream, ReplicaHealth.SALVAGED, replica -> antiEntropy.serve(delivery, replica, stream));
         }
-    }
-
-    /** Returns true if this lane is coordinating a write for another node. */
-    public boolean isCoordinating() {
-        return forwards.isCoordinating();
     }
 
     /** Serves a read, a scan or a probe, once the preceding writes are stored. */
@@ -338,18 +333,5 @@ public final class ReplicaService {
                             : new ReplicaMessage.AcknowledgeAll(
                                     message.request(), replica.id(), reported.concurrent(), reported.bases()));
         }
-    }
-
-    /**
-     * Marks the id of a forwarded write as used, so that no duplicate is executed. Returns true if the id was new, in
-     * which case the write can be rejected.
-     */
-    boolean claimForward(Delivery forward) {
-        return forwards.claim(forward);
-    }
-
-    /** Forgets the requests of an incarnation whose messages do not reach this lane any more. */
-    void forgetSender(long incarnation) {
-        forwards.forgetSender(incarnation);
     }
 }

@@ -531,7 +531,7 @@ public final class Shard {
     }
 
     private void forgetSender(long incarnation) {
-        service.forgetSender(incarnation);
+        service.forwards.forgetSender(incarnation);
         roles().forgetSender(incarnation);
         registers.forgetSender(incarnation);
     }
@@ -606,7 +606,9 @@ public final class Shard {
 
     /** Returns true if no caller, on this node or another, waits for this shard. */
     public boolean isIdle() {
-        return inbox.admission.inFlight() == 0 && inbox.admission.queue().size() == 0 && !service.isCoordinating();
+        return inbox.admission.inFlight() == 0
+                && inbox.admission.queue().size() == 0
+                && !service.forwards.isCoordinating();
     }
 
     /** See {@link LaneRetirement#hasCaughtUp}. */
@@ -636,7 +638,7 @@ public final class Shard {
     }
 
     private boolean claimForward(Delivery delivery) {
-        return !requests.isStopped() && service.claimForward(delivery);
+        return !requests.isStopped() && service.forwards.claim(delivery);
     }
 
     private Failure expired() {

@@ -165,7 +165,11 @@ public final class SubtotalClaims {
         return claim == null || claim.phase != FoldPhase.GRANTED ? DotSet.empty() : claim.take();
     }
 
-    /** @param older null if the lane has had no state */
+    /**
+     * Ends all claims at a move, including those that are granted and so are not in flight.
+     *
+     * @param older null if the lane has had no state
+     */
     public void onStateChanged(ClusterState older, ClusterState newer) {
         if (older != null && !older.layout().equals(newer.layout())) {
             claims.values().forEach(OpenClaim::end);
@@ -294,16 +298,6 @@ public final class SubtotalClaims {
             if (awaited.contains(node)) {
                 end();
             }
-        }
-
-        @Override
-        public boolean awaits(NodeId node) {
-            return false;
-        }
-
-        @Override
-        public void onStateChanged(ClusterState state) {
-            // A move ends all claims, including those that are granted and so are not in flight.
         }
 
         @Override

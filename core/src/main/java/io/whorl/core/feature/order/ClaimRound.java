@@ -169,16 +169,6 @@ final class ClaimRound implements InFlightRequest {
     }
 
     @Override
-    public void onDisconnected(NodeId node) {
-        // The next poll notices that.
-    }
-
-    @Override
-    public boolean awaits(NodeId node) {
-        return false;
-    }
-
-    @Override
     public void abort(FailureType kind, String detail) {
         // The lane aborts the waiting writes itself.
         end();

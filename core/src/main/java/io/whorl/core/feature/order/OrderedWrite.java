@@ -1,11 +1,11 @@
 package io.whorl.core.feature.order;
 
 import io.whorl.api.Outcome;
+import io.whorl.core.coordinate.InFlightRequest;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
-import io.whorl.core.coordinate.WaitingRequest;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * An update, a touch or an ordered add that this node is to coordinate. The write first waits until the node has the
  * {@link CoordinatorRole}. From then on it keeps the role on this node, until it is {@linkplain #release released}.
  */
-public final class OrderedWrite implements WaitingRequest {
+public final class OrderedWrite implements InFlightRequest {
     private final ShardContext shard;
     private final CoordinatorRole role;
     private final RequestParameters params;

@@ -2,10 +2,10 @@ package io.whorl.core.feature.order;
 
 import io.whorl.api.Outcome;
 import io.whorl.core.congestion.Backoff;
+import io.whorl.core.coordinate.InFlightRequest;
 import io.whorl.core.coordinate.RequestCompletion;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
-import io.whorl.core.coordinate.WaitingRequest;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
  * so the write continues in any case after {@link UpdateFences#MAX_FENCE_NANOS}, or after half of its remaining time. It also
  * holds up the writes that wait for {@link UpdateReservations}.
  */
-public final class WritePause implements WaitingRequest {
+public final class WritePause implements InFlightRequest {
     /** A write that has waited usually conflicts, and its caller retries only if three times as much time is left. */
     private static final int RESERVATION_TIME_DIVISOR = 5;
 
