@@ -5,8 +5,6 @@
  * <p>Entry classes: {@link io.whorl.core.agreement.Voter} is the acceptor, and {@link io.whorl.core.agreement.Proposal}
  * is the proposer's state for one ballot.
  *
- * <p>May import: {@code version}, {@code ring}, {@code state}, {@code message}, {@code spi}.
- *
  * <p>Messages may be lost, duplicated and reordered. The code that drives these values must keep three rules:
  * <ol>
  *   <li>It stores and syncs the acceptor state of a {@link io.whorl.core.agreement.VoterReaction} before it sends the reply.

@@ -8,8 +8,6 @@
  * {@link io.whorl.core.coordinate.PeerHealth} knows which nodes to ask first. A request is planned by the
  * {@link io.whorl.core.coordinate.KeySlots} of one epoch, and planned again when they change.
  *
- * <p>Imports {@code replica}, {@code quorum}, {@code handoff}, {@code transfer} and what those import.
- *
  * <p>Invariants: a request completes once for its caller, by its deadline, with an accurate outcome, whatever it does
  * in the background afterwards; it stays on one lane; a response counts only for the plan that asked for it.
  */

@@ -11,8 +11,6 @@
  * <p>In the code, the incarnation is {@code processIncarnation} and the counter is {@code refutationCounter}. Only the
  * messages keep SWIM's name for the counter, {@code incarnation}.
  *
- * <p>May import: {@code version}, {@code ring}, {@code message}, {@code spi}, {@code meter}.
- *
  * <p>Invariants:
  * <ul>
  *   <li>Only a member itself raises its refutation counter.

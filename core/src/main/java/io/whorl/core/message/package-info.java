@@ -6,8 +6,6 @@
  * {@link io.whorl.core.message.RepairMessage} is handled on the lanes of its sections, and a
  * {@link io.whorl.core.message.ClusterMessage} on the lane of the cluster state.
  *
- * <p>May import: the JDK, {@code io.whorl.api}, {@code version}, {@code ring}, {@code state}, and its own subpackages.
- *
  * <p>Invariant: {@link io.whorl.core.message.Message#mapDots} visits every dot set of a message.
  */
 package io.whorl.core.message;

@@ -3,8 +3,6 @@
  *
  * <p>Entry class: {@link io.whorl.core.meter.Meters}.
  *
- * <p>May import: the JDK and {@code io.whorl.api}.
- *
  * <p>Invariant: an event is counted where it happens, so a counter of zero means that the event has not happened.
  */
 package io.whorl.core.meter;

@@ -6,8 +6,6 @@
  * many slots each zone and each node should own, {@code SlotAssignment} assigns them as a minimum-cost flow, {@code PrimaryRanks} nests the assignments
  * for successive values of N, and {@code FallbackRanks} completes the lists by rendezvous hashing.
  *
- * <p>May import: the JDK, {@code io.whorl.api}, {@code version}, {@code bugs}, {@code ring}.
- *
  * <p>Invariants:
  * <ul>
  *   <li>Placement is a pure function. The result is the same on every JVM, and does not depend on the order of the

@@ -4,7 +4,5 @@
  * <p>The entry classes are {@link io.whorl.core.quorum.SlotTally} for writes, which counts slots on different nodes,
  * and {@link io.whorl.core.quorum.ReadTally} for reads, which prefers replica nodes to fallback nodes.
  * {@link io.whorl.core.quorum.ZoneRequirement} handles writes that require several zones.
- *
- * <p>Imports {@code ring}.
  */
 package io.whorl.core.quorum;

@@ -6,7 +6,7 @@
  * <p>Two nodes exchange the changes of their seen-sets in one summary for all shared replicas. See docs/internals/replication.md,
  * "Anti-entropy".
  *
- * <p>Entry class: {@link io.whorl.core.repair.AntiEntropy}. Imports {@code replica} and what that imports. Invariant:
- * no message is sent once both nodes have equal seen-sets and have confirmed that to each other.
+ * <p>Entry class: {@link io.whorl.core.repair.AntiEntropy}. Invariant: no message is sent once both nodes have equal
+ * seen-sets and have confirmed that to each other.
  */
 package io.whorl.core.repair;

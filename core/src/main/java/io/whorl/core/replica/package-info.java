@@ -3,8 +3,7 @@
  * merging of records from other nodes.
  *
  * <p>Entry class: {@link io.whorl.core.replica.Replica}. {@link io.whorl.core.replica.ReplicaContext} is what a shard
- * offers to the packages that work with its replicas. Imports {@code store}, {@code commit} and what those import,
- * {@code meter} and {@code api}.
+ * offers to the packages that work with its replicas.
  *
  * <p>Invariants: a dot identifies one write forever; a dot enters the seen-set only together with the record that
  * carries its effect; a quarantined replica serves no request; all steps of one replica run on one lane.

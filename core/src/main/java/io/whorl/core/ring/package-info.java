@@ -7,8 +7,6 @@
  * progress to a ring. The package {@code placement} computes rings, and {@code state} combines these values into the
  * cluster state.
  *
- * <p>May import: the JDK, {@code io.whorl.api}, {@code version}.
- *
  * <p>Invariants:
  * <ul>
  *   <li>The result of a function never depends on a clock, a random number or hash order, so it is the same on every

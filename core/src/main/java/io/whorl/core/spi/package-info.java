@@ -5,8 +5,6 @@
  * {@link io.whorl.core.spi.Transport} and {@link io.whorl.core.spi.StorageEngine}. Production implements them with
  * threads, sockets and RocksDB. The simulator implements all of them with one event queue.
  *
- * <p>May import: {@code io.whorl.api}, {@code message}, and the packages that {@code message} imports.
- *
  * <p>Invariant: no other code in core reads a clock, draws a random number, starts a thread or accesses a file. A node
  * in the simulator is therefore the same object as in production.
  */

@@ -6,8 +6,6 @@
  * {@code MoveChanges} or {@code ActorRetirementChanges}. {@link io.whorl.core.state.ChangePlan} predicts the moves that
  * a change would cause. The subpackage {@code codec} has the binary formats.
  *
- * <p>May import: the JDK, {@code io.whorl.api}, {@code version}, {@code bugs}, {@code ring}, {@code placement}.
- *
  * <p>Invariants:
  * <ul>
  *   <li>A state is immutable, and applying a change is a pure function with the same result on every JVM.

@@ -3,10 +3,9 @@
  * and dropping former replicas. The state that the cluster agrees on is in {@code ring}; this package has the work that
  * a node does before it may report a step as done.
  *
- * <p>Entry class: {@link io.whorl.core.transfer.SlotMover}. Imports {@code repair}, {@code replica}, {@code message},
- * {@code ring}, {@code spi}. Invariants: a move ends only once its incoming node has durably stored everything that the
- * old owner had when it stopped, or everything that enough other replicas have; a replica is dropped only once every
- * complete replica has durably stored everything that it had seen.
+ * <p>Entry class: {@link io.whorl.core.transfer.SlotMover}. Invariants: a move ends only once its incoming node has
+ * durably stored everything that the old owner had when it stopped, or everything that enough other replicas have; a
+ * replica is dropped only once every complete replica has durably stored everything that it had seen.
  *
  * <p>See docs/internals/cluster.md, "Moving a slot". {@code MovesModelTest} checks the rules.
  */

@@ -3,7 +3,7 @@
  *
  * <p>Entry classes: {@link io.whorl.core.version.DotSet}, then {@link io.whorl.core.version.Record}.
  *
- * <p>May import: the JDK only. Every other package of core may import this one.
+ * <p>Every other package of core may import this one.
  *
  * <p>Invariants:
  * <ul>

@@ -5,8 +5,6 @@
  * It shares its attempts with scans ({@link io.whorl.core.coordinate.read.QuorumRead}).
  * {@link io.whorl.core.coordinate.read.KeyInspection} finds out what each node has of a key, without merging it.
  *
- * <p>Imports {@code coordinate} and what that imports.
- *
  * <p>Invariants: a response is filled with its replica's seen-set before it is merged; expired values are dropped only
  * after the merge; responses from before a change of the slots, or from before an actor retirement, are never merged
  * with later ones.

@@ -7,8 +7,6 @@
  * {@link io.whorl.core.coordinate.write.WriteForwarder} passes a write to a replica node. If none can be reached,
  * {@code FallbackPut} coordinates the write on hints.
  *
- * <p>Imports {@code coordinate}, {@code coordinate.read}, and what those import.
- *
  * <p>Invariants: nothing is sent before it is stored on the coordinator; a step has one dot per key, however often it
  * is sent; a write fails with {@code NOT_APPLIED} only if no node has stored it.
  *

@@ -10,8 +10,6 @@
  * <p>A removed register leaves a record without a value, a tombstone, which the writer purges in a later term
  * ({@link io.whorl.core.feature.register.replica.WriterBacklog}).
  *
- * <p>Imports {@code coordinate} and what that imports.
- *
  * <p>Invariants:
  *
  * <ul>

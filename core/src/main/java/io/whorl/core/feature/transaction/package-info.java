@@ -7,8 +7,6 @@
  * {@link io.whorl.core.feature.transaction.TransactionRecord} decides them all. Any node can finish or abort the work of a
  * coordinator that has died.
  *
- * <p>Imports {@code register} and what that imports.
- *
  * <p>Invariants:
  *
  * <ul>

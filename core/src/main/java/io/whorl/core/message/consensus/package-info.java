@@ -5,8 +5,6 @@
  * <p>Entry classes: {@link io.whorl.core.message.consensus.Ballot} and {@link io.whorl.core.message.consensus.Term}.
  * The protocols themselves are in {@code agreement} and {@code register}.
  *
- * <p>May import: the JDK, {@code io.whorl.api}, {@code version}, {@code ring}, {@code state}.
- *
  * <p>Invariant: ballots and terms are totally ordered, and each belongs to one attempt by one node.
  */
 package io.whorl.core.message.consensus;

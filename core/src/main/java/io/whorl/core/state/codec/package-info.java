@@ -5,8 +5,6 @@
  * {@link io.whorl.core.state.codec.ChangeCodec}. The format of a bucket definition is in
  * {@link io.whorl.core.ring.BucketCodec}, because a bucket's fingerprint is the hash of that encoding.
  *
- * <p>May import: the JDK, {@code io.whorl.api}, {@code version}, {@code ring}, {@code state}.
- *
  * <p>Invariant: equal cluster states have equal encodings, and the decoder rejects every encoding of a state but the
  * canonical one.
  */
