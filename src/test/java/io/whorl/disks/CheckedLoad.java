@@ -7,7 +7,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Counters;
 import io.whorl.api.Held;
 import io.whorl.api.Registers;
-import io.whorl.core.shard.ReplicaSnapshot;
+import io.whorl.core.node.shard.ReplicaSnapshot;
 import io.whorl.internal.node.EmbeddedNode;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -10,7 +10,7 @@ import io.whorl.core.config.Config;
 import io.whorl.core.config.ConfigOption;
 import io.whorl.core.config.InboxLimits;
 import io.whorl.core.config.NodeOptions;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.HostOptions;
 import io.whorl.storage.RocksOptions;
 import io.whorl.transport.TransportOptions;

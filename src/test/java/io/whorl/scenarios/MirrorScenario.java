@@ -12,7 +12,7 @@ import io.whorl.backup.Mirror;
 import io.whorl.backup.RunningMirror;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.scenarios.LiveSpareCheck.LiveChange;
 import io.whorl.testkit.simulation.Checker;

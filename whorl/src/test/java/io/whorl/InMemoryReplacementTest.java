@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
-import io.whorl.core.state.RebalanceProgress;
+import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.internal.node.EmbeddedNode;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,14 @@
 package io.whorl.core;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -21,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -41,32 +43,32 @@ class ArchitectureTest {
 
     /**
      * The layers, from the bottom up. A package may import packages of earlier layers, but none of its own layer or a
-     * later one.
+     * later one. A subpackage that is not listed belongs to its parent.
      */
     private static final List<List<String>> LEVELS = List.of(
             List.of("bugs", "congestion"),
             List.of("version"),
             List.of("ring"),
-            List.of("placement"),
-            List.of("state"),
+            List.of("ring.placement"),
+            List.of("ring.state"),
             List.of("message"),
             List.of("spi", "meter"),
-            List.of("agreement", "commit"),
+            List.of("membership.agreement", "store.commit"),
             List.of("store"),
-            List.of("membership", "liveness", "replica", "quorum"),
-            List.of("repair", "handoff", "retirement"),
-            List.of("transfer"),
+            List.of("membership", "membership.liveness", "replica", "quorum"),
+            List.of("repair", "handoff", "repair.retirement"),
+            List.of("repair.transfer"),
             List.of("coordinate"),
             List.of("feature.order", "feature.scan"),
             List.of("feature.counter", "feature.expiry", "feature.region", "feature.index"),
             List.of("feature.changes", "feature.register", "feature.eviction"),
             List.of("feature.transaction"),
             List.of("config"),
-            List.of("runtime"),
-            List.of("admission"),
-            List.of("request"),
-            List.of("shard"),
-            List.of("cluster"),
+            List.of("node.runtime"),
+            List.of("node.admission"),
+            List.of("node.request"),
+            List.of("node.shard"),
+            List.of("node.cluster"),
             List.of("node"));
 
     /** The host handles the calls of clients, outside core. */
@@ -82,13 +84,38 @@ class ArchitectureTest {
                 .map(entry -> DynamicTest.dynamicTest(
                         entry.getKey(),
                         () -> classes()
-                                .that()
-                                .resideInAPackage(CORE + entry.getKey() + "..")
+                                .that(inLayers(List.of(entry.getKey())))
                                 .should()
-                                .onlyDependOnClassesThat()
-                                .resideInAnyPackage(withJdkAndLogging(entry.getKey(), entry.getValue()))
-                                .allowEmptyShould(true)
+                                .onlyDependOnClassesThat(inLayers(List.of(entry.getKey()))
+                                        .or(inLayers(entry.getValue()))
+                                        .or(resideInAnyPackage("java..", "org.slf4j..", "io.whorl.api..")))
                                 .check(CLASSES)));
+    }
+
+    @Test
+    void only_the_node_imports_features() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(CORE + "feature..", CORE + "node..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(CORE + "feature..")
+                .because(
+                        "the ring, versions, quorums, handoff, repair, and the plain put and get must be readable alone")
+                .check(CLASSES);
+    }
+
+    @Test
+    void every_package_is_assigned_to_a_layer() {
+        List<String> listed = LEVELS.stream().flatMap(List::stream).toList();
+        noClasses()
+                .that(DescribedPredicate.not(inLayers(listed)))
+                .and()
+                .doNotHaveSimpleName("package-info")
+                .should()
+                .resideOutsideOfPackage("io.whorl.api..")
+                .because("each package of core must be in ArchitectureTest.LEVELS")
+                .check(CLASSES);
     }
 
     @Test
@@ -134,18 +161,7 @@ class ArchitectureTest {
     @Test
     void packages_have_no_cycles() {
         slices().matching("io.whorl.(**)").should().beFreeOfCycles().check(CLASSES);
-    }
-
-    @Test
-    void every_package_is_assigned_to_a_layer() {
-        TreeSet<String> unassigned = new TreeSet<>();
-        CLASSES.forEach(type -> unassigned.add(type.getPackageName()));
-        unassigned.removeIf(name -> name.equals("io.whorl.api") || name.startsWith("io.whorl.api."));
-        unassigned.removeIf(name -> allowedImports().keySet().stream()
-                .anyMatch(known -> name.equals(CORE + known) || name.startsWith(CORE + known + ".")));
-        assertThat(unassigned)
-                .as("packages of core that are missing from ArchitectureTest.LEVELS: assign each to a layer")
-                .isEmpty();
+        slices().matching(CORE + "(*)..").should().beFreeOfCycles().check(CLASSES);
     }
 
     @Test
@@ -224,10 +240,19 @@ class ArchitectureTest {
         return allowed;
     }
 
-    private static String[] withJdkAndLogging(String self, List<String> imports) {
-        List<String> all = new ArrayList<>(List.of("java..", "org.slf4j..", "io.whorl.api..", CORE + self + ".."));
-        imports.forEach(name -> all.add(CORE + name + ".."));
-        return all.toArray(String[]::new);
+    private static DescribedPredicate<JavaClass> inLayers(List<String> names) {
+        return DescribedPredicate.describe("are in " + names, type -> names.contains(layerOf(type.getPackageName())));
+    }
+
+    /** Returns the nearest enclosing package that is listed, or the empty string. */
+    private static String layerOf(String packageName) {
+        if (!packageName.startsWith(CORE)) {
+            return "";
+        }
+        String name = packageName.substring(CORE.length());
+        return LEVELS.stream().anyMatch(level -> level.contains(name))
+                ? name
+                : layerOf(packageName.substring(0, packageName.lastIndexOf('.')));
     }
 
     private static List<Path> javaSources() throws IOException {

@@ -2,12 +2,12 @@ package io.whorl.testkit;
 
 import io.whorl.api.DurationText;
 import io.whorl.core.handoff.HintBudget;
+import io.whorl.core.node.shard.ReplicaSnapshot;
+import io.whorl.core.node.shard.ReplicaSnapshot.SnapshotRecord;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.shard.ReplicaSnapshot;
-import io.whorl.core.shard.ReplicaSnapshot.SnapshotRecord;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import java.time.Duration;

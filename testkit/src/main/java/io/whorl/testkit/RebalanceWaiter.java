@@ -1,8 +1,8 @@
 package io.whorl.testkit;
 
 import io.whorl.api.DurationText;
-import io.whorl.core.state.ClusterState;
-import io.whorl.core.state.RebalanceProgress;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.RebalanceProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

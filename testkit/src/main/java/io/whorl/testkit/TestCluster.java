@@ -9,7 +9,7 @@ import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NameRules;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.client.ConnectedClient;
 import io.whorl.testkit.simulation.world.Bottleneck;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package io.whorl.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.ring.Address;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.NodeMemory;
 import io.whorl.support.Waits;
 import java.util.ArrayList;

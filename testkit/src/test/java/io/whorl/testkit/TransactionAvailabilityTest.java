@@ -13,7 +13,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.TransactionBucket;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.register.RegistersHandle;
 import io.whorl.internal.transaction.TransactionGate;
 import io.whorl.testkit.simulation.FaultClass;

@@ -8,7 +8,7 @@ import io.netty.buffer.Unpooled;
 import io.whorl.api.CausalContext;
 import io.whorl.api.IndexField;
 import io.whorl.core.message.Envelope;
-import io.whorl.core.state.codec.ClusterStateCodec;
+import io.whorl.core.ring.state.codec.ClusterStateCodec;
 import io.whorl.core.store.field.JsonFieldReader;
 import io.whorl.core.store.field.TermCodec;
 import io.whorl.core.version.BoundContext;

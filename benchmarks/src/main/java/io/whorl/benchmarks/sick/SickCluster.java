@@ -6,7 +6,7 @@ import io.whorl.benchmarks.sidebyside.EngineFiles;
 import io.whorl.benchmarks.sidebyside.JvmFlags;
 import io.whorl.core.node.Node;
 import io.whorl.core.ring.Address;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.node.EmbeddedNode;
 import io.whorl.internal.status.SickMembers;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import io.whorl.api.DurationText;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.handoff.HintOptions;
-import io.whorl.core.liveness.LivenessSettings;
+import io.whorl.core.membership.liveness.LivenessSettings;
 import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;

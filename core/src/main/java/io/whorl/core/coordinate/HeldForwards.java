@@ -3,7 +3,7 @@ package io.whorl.core.coordinate;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.PeerHealth.Stake;
-import io.whorl.core.liveness.PeerMonitor;
+import io.whorl.core.membership.liveness.PeerMonitor;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.whorl.core.coordinate;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.function.Predicate;
 
 /**

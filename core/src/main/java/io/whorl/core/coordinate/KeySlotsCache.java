@@ -3,7 +3,7 @@ package io.whorl.core.coordinate;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaTable;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

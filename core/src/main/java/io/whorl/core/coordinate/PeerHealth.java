@@ -1,6 +1,6 @@
 package io.whorl.core.coordinate;
 
-import io.whorl.core.liveness.PeerMonitor;
+import io.whorl.core.membership.liveness.PeerMonitor;
 import io.whorl.core.ring.NodeId;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.whorl.core.coordinate;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;

@@ -6,8 +6,8 @@ import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.state.ClusterChange;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.Optional;
 
 /**

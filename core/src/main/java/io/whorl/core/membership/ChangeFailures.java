@@ -6,9 +6,9 @@ import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.message.value.Failure.OverloadFailure;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterChange;
-import io.whorl.core.state.ClusterChange.ChangeRejected;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterChange.ChangeRejected;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.List;
 
 /** Creates the failures of cluster changes, with messages for the user who sees the exception. */

@@ -1,21 +1,21 @@
 package io.whorl.core.membership;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.agreement.AgreementStore;
 import io.whorl.core.congestion.Backoff;
+import io.whorl.core.membership.agreement.AgreementStore;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.message.value.Failure.OverloadFailure;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterChange.ChangeRejected;
+import io.whorl.core.ring.state.ClusterChange.ChangeVerdict;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.ClusterStateDraft;
 import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.StorageEngine;
-import io.whorl.core.state.ClusterChange;
-import io.whorl.core.state.ClusterChange.ChangeRejected;
-import io.whorl.core.state.ClusterChange.ChangeVerdict;
-import io.whorl.core.state.ClusterState;
-import io.whorl.core.state.ClusterStateDraft;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.whorl.core.membership;
 
-import io.whorl.core.agreement.AgreementStore;
+import io.whorl.core.membership.agreement.AgreementStore;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClonedClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
-import io.whorl.core.state.ClonedClusterState;
-import io.whorl.core.state.ClusterState;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;

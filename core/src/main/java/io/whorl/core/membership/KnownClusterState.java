@@ -2,10 +2,10 @@ package io.whorl.core.membership;
 
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.RecoveryMessage;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
-import io.whorl.core.state.ClusterState;
 import java.util.Optional;
 import java.util.function.Consumer;
 

@@ -3,7 +3,7 @@ package io.whorl.core.membership;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;

@@ -1,16 +1,16 @@
 package io.whorl.core.membership;
 
-import io.whorl.core.agreement.AgreementStore;
+import io.whorl.core.membership.agreement.AgreementStore;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.codec.ClusterStateCodec;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
-import io.whorl.core.state.ClusterState;
-import io.whorl.core.state.codec.ClusterStateCodec;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.ChecksumEnvelope;

@@ -1,7 +1,7 @@
 package io.whorl.core.membership;
 
 import io.whorl.core.ring.Member;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package io.whorl.core.membership;
 
-import io.whorl.core.agreement.Acceptor;
-import io.whorl.core.agreement.AgreementStore;
-import io.whorl.core.agreement.Proposal;
-import io.whorl.core.agreement.Proposal.ProposalPhase;
-import io.whorl.core.agreement.Voter;
-import io.whorl.core.agreement.VoterReaction;
+import io.whorl.core.membership.agreement.Acceptor;
+import io.whorl.core.membership.agreement.AgreementStore;
+import io.whorl.core.membership.agreement.Proposal;
+import io.whorl.core.membership.agreement.Proposal.ProposalPhase;
+import io.whorl.core.membership.agreement.Voter;
+import io.whorl.core.membership.agreement.VoterReaction;
 import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.AgreementMessage.BallotRejected;
 import io.whorl.core.message.AgreementMessage.Prepare;
@@ -15,9 +15,9 @@ import io.whorl.core.message.AgreementMessage.Propose;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.consensus.Ballot;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageFailure;
-import io.whorl.core.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.whorl.core.message;
 
 import io.whorl.core.message.consensus.Acceptance;
 import io.whorl.core.message.consensus.Ballot;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.Optional;
 
 /**

@@ -1,8 +1,8 @@
 package io.whorl.core.message;
 
 import io.whorl.core.message.value.Failure;
-import io.whorl.core.state.ClusterChange;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
 
 /** The messages with which a node asks the voters to change the cluster state. */
 public sealed interface ChangeMessage extends ClusterMessage {

@@ -2,7 +2,7 @@ package io.whorl.core.message;
 
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.Optional;
 
 /** A message about the cluster as a whole, rather than about a replica. */

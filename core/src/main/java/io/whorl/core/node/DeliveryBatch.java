@@ -1,12 +1,12 @@
 package io.whorl.core.node;
 
-import io.whorl.core.admission.Inbox;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Delivery.DeliverySource;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.IndexMessage;
 import io.whorl.core.message.Message;
-import io.whorl.core.shard.ShardGroup;
+import io.whorl.core.node.admission.Inbox;
+import io.whorl.core.node.shard.ShardGroup;
 
 /** Groups by lane the replica messages that arrived together from one peer. */
 final class DeliveryBatch {

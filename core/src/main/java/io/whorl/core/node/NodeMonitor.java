@@ -1,28 +1,28 @@
 package io.whorl.core.node;
 
 import io.whorl.api.DataLoss;
-import io.whorl.core.admission.AdmissionSnapshot;
-import io.whorl.core.admission.QueueSnapshot;
-import io.whorl.core.cluster.ClusterHost;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.handoff.HintBudget;
-import io.whorl.core.liveness.PeerMonitor;
+import io.whorl.core.membership.liveness.PeerMonitor;
 import io.whorl.core.meter.Meters;
+import io.whorl.core.node.admission.AdmissionSnapshot;
+import io.whorl.core.node.admission.QueueSnapshot;
+import io.whorl.core.node.cluster.ClusterHost;
+import io.whorl.core.node.runtime.ConnectionTable;
+import io.whorl.core.node.runtime.LivenessTable;
+import io.whorl.core.node.runtime.MemberSnapshot;
+import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.node.runtime.Outbox;
+import io.whorl.core.node.shard.LaneStatus;
+import io.whorl.core.node.shard.ReplicaSnapshot;
+import io.whorl.core.node.shard.ShardGroup;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.runtime.ConnectionTable;
-import io.whorl.core.runtime.LivenessTable;
-import io.whorl.core.runtime.MemberSnapshot;
-import io.whorl.core.runtime.NodeContext;
-import io.whorl.core.runtime.Outbox;
-import io.whorl.core.shard.LaneStatus;
-import io.whorl.core.shard.ReplicaSnapshot;
-import io.whorl.core.shard.ShardGroup;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.StorageEngine;
-import io.whorl.core.state.ClusterChange;
-import io.whorl.core.state.ClusterState;
 import io.whorl.core.store.StoredSize;
 import io.whorl.core.version.DotSet;
 import java.util.List;
@@ -106,7 +106,7 @@ public final class NodeMonitor {
         return cluster.membership().protocol().isRejected();
     }
 
-    /** See {@link io.whorl.core.cluster.MembershipProblems#current}. */
+    /** See {@link io.whorl.core.node.cluster.MembershipProblems#current}. */
     public List<String> membershipProblems() {
         return cluster.problems().current();
     }
@@ -204,17 +204,17 @@ public final class NodeMonitor {
         return StoredSize.ofBucket(context.ports().storage(), bucket.number());
     }
 
-    /** See {@link io.whorl.core.shard.ShardGroup#collectStatus}. */
+    /** See {@link io.whorl.core.node.shard.ShardGroup#collectStatus}. */
     public void collectStatus(Consumer<LaneStatus> consumer) {
         shards.collectStatus(consumer);
     }
 
-    /** See {@link io.whorl.core.shard.ShardGroup#findUnsharedWrites}. */
+    /** See {@link io.whorl.core.node.shard.ShardGroup#findUnsharedWrites}. */
     public void findUnsharedWrites(Consumer<Map<ReplicaId, DotSet>> consumer) {
         shards.findUnsharedWrites(consumer);
     }
 
-    /** See {@link io.whorl.core.shard.ShardGroup#inspect}. */
+    /** See {@link io.whorl.core.node.shard.ShardGroup#inspect}. */
     public void inspect(Consumer<List<ReplicaSnapshot>> consumer) {
         shards.inspect(consumer);
     }

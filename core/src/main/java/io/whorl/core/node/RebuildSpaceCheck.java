@@ -1,12 +1,12 @@
 package io.whorl.core.node;
 
-import io.whorl.core.cluster.ReplicaSurvey;
 import io.whorl.core.congestion.Backoff;
-import io.whorl.core.request.Gateway;
+import io.whorl.core.node.cluster.ReplicaSurvey;
+import io.whorl.core.node.request.Gateway;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.core.spi.Lane;
-import io.whorl.core.state.ClusterState;
-import io.whorl.core.state.RebalanceProgress;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 

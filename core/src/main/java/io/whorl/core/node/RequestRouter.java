@@ -1,7 +1,6 @@
 package io.whorl.core.node;
 
 import io.whorl.api.Outcome;
-import io.whorl.core.cluster.ChangeSubmitter;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.RequestFailures;
@@ -14,20 +13,21 @@ import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.MemoryAccount;
-import io.whorl.core.request.KeyRequest;
-import io.whorl.core.request.KeyRequest.CandidateRequest;
-import io.whorl.core.request.KeyRequest.RequestType;
-import io.whorl.core.request.PendingRequest;
+import io.whorl.core.node.cluster.ChangeSubmitter;
+import io.whorl.core.node.request.KeyRequest;
+import io.whorl.core.node.request.KeyRequest.CandidateRequest;
+import io.whorl.core.node.request.KeyRequest.RequestType;
+import io.whorl.core.node.request.PendingRequest;
+import io.whorl.core.node.runtime.ConnectionTable;
+import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.node.runtime.Outbox;
+import io.whorl.core.node.shard.Shard;
+import io.whorl.core.node.shard.ShardGroup;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.TransactionBucket;
-import io.whorl.core.runtime.ConnectionTable;
-import io.whorl.core.runtime.NodeContext;
-import io.whorl.core.runtime.Outbox;
-import io.whorl.core.shard.Shard;
-import io.whorl.core.shard.ShardGroup;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,7 @@ final class RequestRouter {
                 .toList();
     }
 
-    /** See {@link io.whorl.core.request.Gateway#submit}. */
+    /** See {@link io.whorl.core.node.request.Gateway#submit}. */
     <R> void submit(BucketDefinition bucket, KeyRequest<R> request, CoordinatorOptions options, Callback<R> callback) {
         ClusterState state = context.newestState();
         if (state != null
@@ -89,7 +89,7 @@ final class RequestRouter {
                 : request.requiredLevel();
     }
 
-    /** See {@link io.whorl.core.request.Gateway#follow}. */
+    /** See {@link io.whorl.core.node.request.Gateway#follow}. */
     void follow(
             BucketDefinition bucket,
             int partition,

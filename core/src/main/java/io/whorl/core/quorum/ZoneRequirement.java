@@ -2,7 +2,7 @@ package io.whorl.core.quorum;
 
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;

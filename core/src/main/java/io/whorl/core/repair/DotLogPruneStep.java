@@ -1,9 +1,9 @@
 package io.whorl.core.repair;
 
-import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.Replica;
+import io.whorl.core.store.commit.GroupCommit;
 import io.whorl.core.store.seen.PruneResult;
 import io.whorl.core.version.DotSet;
 import java.util.List;

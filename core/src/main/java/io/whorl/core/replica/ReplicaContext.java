@@ -2,17 +2,17 @@ package io.whorl.core.replica;
 
 import io.whorl.api.NodeEvent;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.commit.GroupCommit;
-import io.whorl.core.commit.SyncScheduler;
 import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.message.Delivery;
 import io.whorl.core.message.Message;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.SendResult;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.store.commit.GroupCommit;
+import io.whorl.core.store.commit.SyncScheduler;
 import java.util.Optional;
 
 /** The services that a shard offers to repair, handoff and transfer: its replicas, timers, messaging and storage. */

@@ -1,10 +1,10 @@
 package io.whorl.core.replica;
 
-import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.store.ReplicaStore;
+import io.whorl.core.store.commit.GroupCommit;
 import io.whorl.core.store.health.HealthTracker;
 import io.whorl.core.version.MalformedBytesException;
 import java.util.function.Supplier;

@@ -5,7 +5,7 @@ import io.whorl.api.BucketOptions;
 /**
  * The cluster levels. A cluster's level is the format version of its {@code ClusterState}, and states which features
  * every member supports. A feature that an older node would misinterpret is unavailable until the cluster has the
- * required level. The first use of the feature raises the level with {@link io.whorl.core.state.ClusterChange.RaiseLevel}.
+ * required level. The first use of the feature raises the level with {@link io.whorl.core.ring.state.ClusterChange.RaiseLevel}.
  */
 public final class ClusterLevel {
     /** The level of the first release, whose nodes do not announce a level. */

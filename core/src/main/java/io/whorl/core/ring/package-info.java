@@ -4,7 +4,7 @@
  *
  * <p>Entry class: {@link io.whorl.core.ring.Ring}, which holds one preference list per partition.
  * {@link io.whorl.core.ring.KeyHash} maps a key to its partition. {@link io.whorl.core.ring.Layout} adds the moves in
- * progress to a ring. The package {@code placement} computes rings, and {@code state} combines these values into the
+ * progress to a ring. The package {@code ring.placement} computes rings, and {@code ring.state} combines these values into the
  * cluster state.
  *
  * <p>Invariants:

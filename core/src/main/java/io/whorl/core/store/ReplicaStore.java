@@ -2,7 +2,6 @@ package io.whorl.core.store;
 
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
-import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.QuarantinedException;
@@ -12,6 +11,7 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.commit.GroupCommit;
 import io.whorl.core.store.health.HealthTracker;
 import io.whorl.core.store.index.ExpiryIndex;
 import io.whorl.core.store.index.FieldIndexes;

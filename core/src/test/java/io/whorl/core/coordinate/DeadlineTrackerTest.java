@@ -6,7 +6,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.Mutation;
-import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.core.node.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;

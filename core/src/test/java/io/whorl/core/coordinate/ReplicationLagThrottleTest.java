@@ -9,7 +9,7 @@ import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.meter.Counter;
-import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.core.node.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.spi.Space;
 import io.whorl.core.testing.TestWorld;

@@ -6,7 +6,7 @@ import io.whorl.core.coordinate.RequestMap.NumberedRequest;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

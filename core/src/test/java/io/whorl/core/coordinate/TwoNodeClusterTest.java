@@ -11,7 +11,7 @@ import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.state.RebalanceProgress;
+import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;

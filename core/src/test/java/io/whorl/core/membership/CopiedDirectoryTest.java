@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;

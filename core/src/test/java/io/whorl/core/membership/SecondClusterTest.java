@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
-import io.whorl.core.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;

@@ -6,7 +6,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;

@@ -9,7 +9,7 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.TransferMessage;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.state.RebalanceProgress;
+import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;

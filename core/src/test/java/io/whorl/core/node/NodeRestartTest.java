@@ -8,7 +8,7 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Mutation;
-import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.core.node.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.testing.RecordingCallback;

@@ -3,10 +3,10 @@ package io.whorl.core.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.ring.Move.MovePhase;
-import io.whorl.core.state.ClusterChange;
-import io.whorl.core.state.ClusterChange.ChangeBucket;
-import io.whorl.core.state.ClusterState;
-import io.whorl.core.state.ModelQuorums;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterChange.ChangeBucket;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.ModelQuorums;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

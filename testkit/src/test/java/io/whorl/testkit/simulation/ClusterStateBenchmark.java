@@ -1,14 +1,14 @@
 package io.whorl.testkit.simulation;
 
 import io.whorl.api.BucketOptions;
-import io.whorl.core.placement.Placement;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterChange;
-import io.whorl.core.state.ClusterState;
-import io.whorl.core.state.codec.ClusterStateCodec;
+import io.whorl.core.ring.placement.Placement;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.codec.ClusterStateCodec;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
 import java.lang.management.ManagementFactory;

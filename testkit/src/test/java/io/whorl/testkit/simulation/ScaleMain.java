@@ -1,6 +1,6 @@
 package io.whorl.testkit.simulation;
 
-import io.whorl.core.state.codec.ClusterStateCodec;
+import io.whorl.core.ring.state.codec.ClusterStateCodec;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.TrafficStats;
 import io.whorl.testkit.simulation.world.TrafficStats.TrafficCategory;

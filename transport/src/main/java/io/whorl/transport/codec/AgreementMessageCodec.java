@@ -12,7 +12,7 @@ import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.consensus.Acceptance;
 import io.whorl.core.message.consensus.Ballot;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.codec.ChangeCodec;
+import io.whorl.core.ring.state.codec.ChangeCodec;
 import io.whorl.transport.wire.Wire;
 import io.whorl.transport.wire.Wire.Envelope.MessageCase;
 import java.util.List;

@@ -1,7 +1,6 @@
 package io.whorl.internal.admin;
 
 import io.whorl.api.QuorumUnavailableException;
-import io.whorl.core.cluster.ChangeSubmitter;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.feature.register.GetPurpose;
 import io.whorl.core.feature.register.RegisterOperation;
@@ -9,12 +8,13 @@ import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.node.NodeMonitor;
-import io.whorl.core.request.KeyRequest.RegisterRequest;
+import io.whorl.core.node.cluster.ChangeSubmitter;
+import io.whorl.core.node.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.TransactionBucket;
-import io.whorl.core.state.ClusterChange;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.List;
 import java.util.OptionalInt;

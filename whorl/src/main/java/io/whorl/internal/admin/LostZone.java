@@ -3,7 +3,7 @@ package io.whorl.internal.admin;
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

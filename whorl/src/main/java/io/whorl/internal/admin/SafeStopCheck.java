@@ -1,15 +1,15 @@
 package io.whorl.internal.admin;
 
-import io.whorl.core.cluster.DataReportExchange;
 import io.whorl.core.message.DataMessage.BucketKeyCount;
 import io.whorl.core.message.DataMessage.DataReport;
 import io.whorl.core.node.NodeMonitor;
+import io.whorl.core.node.cluster.DataReportExchange;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.core.spi.Lane;
-import io.whorl.core.state.ClusterState;
-import io.whorl.core.state.RebalanceProgress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

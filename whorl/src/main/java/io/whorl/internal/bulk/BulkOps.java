@@ -10,7 +10,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.value.Mutation;
-import io.whorl.core.request.KeyRequest.ReadRequest;
+import io.whorl.core.node.request.KeyRequest.ReadRequest;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bucket.KeyList;
 import io.whorl.internal.nearcache.CachedAccess;

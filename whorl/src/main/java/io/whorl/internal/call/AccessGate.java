@@ -3,7 +3,7 @@ package io.whorl.internal.call;
 import io.whorl.core.feature.transaction.TransactionEntry;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.TransactionBucket;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;

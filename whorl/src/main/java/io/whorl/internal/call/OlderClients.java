@@ -3,7 +3,7 @@ package io.whorl.internal.call;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.call.DataCall.CreateBucketCall;
 import io.whorl.internal.call.NodeCall.ChangeBucketCall;
 import io.whorl.internal.call.NodeCall.PlanBucketCall;

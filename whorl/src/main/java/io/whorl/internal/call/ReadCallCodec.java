@@ -3,7 +3,7 @@ package io.whorl.internal.call;
 import io.whorl.api.Quorums;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.request.ReplicaOnly;
+import io.whorl.core.node.request.ReplicaOnly;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.DotSet;

@@ -16,7 +16,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.TransactionBucket;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.handle.BucketHandle;
 import io.whorl.internal.handle.CountersHandle;

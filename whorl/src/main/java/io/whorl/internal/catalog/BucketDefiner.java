@@ -10,7 +10,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.OptionDifferences;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestDispatcher;
 import java.util.Optional;

@@ -7,7 +7,7 @@ import io.whorl.api.Registers;
 import io.whorl.api.ReplicasFailedException;
 import io.whorl.core.feature.changes.ChangeToken;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.changes.GroupRegister;
 import io.whorl.internal.changes.GroupRegister.GroupSnapshot;
 import io.whorl.internal.changes.GroupState;

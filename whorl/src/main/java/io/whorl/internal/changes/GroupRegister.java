@@ -9,7 +9,7 @@ import io.whorl.core.feature.register.RegisterOperation;
 import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.value.Callback;
-import io.whorl.core.request.KeyRequest.RegisterRequest;
+import io.whorl.core.node.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.internal.feed.FollowedBucket;

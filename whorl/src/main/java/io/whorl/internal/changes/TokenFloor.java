@@ -3,7 +3,7 @@ package io.whorl.internal.changes;
 import io.whorl.api.Changes;
 import io.whorl.core.feature.changes.ChangeToken;
 import io.whorl.core.feature.changes.FollowPosition;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;

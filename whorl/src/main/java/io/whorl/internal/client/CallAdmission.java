@@ -1,9 +1,9 @@
 package io.whorl.internal.client;
 
-import io.whorl.core.admission.AdmissionController;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.AdmissionLimits;
+import io.whorl.core.node.admission.AdmissionController;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import java.util.Map;

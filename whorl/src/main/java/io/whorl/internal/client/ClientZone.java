@@ -7,7 +7,7 @@ import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

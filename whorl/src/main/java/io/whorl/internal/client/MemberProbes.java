@@ -1,6 +1,6 @@
 package io.whorl.internal.client;
 
-import io.whorl.core.liveness.PeerMonitor;
+import io.whorl.core.membership.liveness.PeerMonitor;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Transport.SendResult;

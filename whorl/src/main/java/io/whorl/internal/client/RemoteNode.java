@@ -14,7 +14,7 @@ import io.whorl.api.WhorlException;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.call.NodeCall;
 import io.whorl.internal.call.NodeCall.AcceptLossCall;
 import io.whorl.internal.call.NodeCall.AwaitNextMayStopCall;

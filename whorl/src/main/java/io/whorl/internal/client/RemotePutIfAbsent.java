@@ -6,8 +6,8 @@ import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
-import io.whorl.core.request.Gateway;
-import io.whorl.core.request.KeyRequest.RegisterRequest;
+import io.whorl.core.node.request.Gateway;
+import io.whorl.core.node.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.spi.Lane;
 

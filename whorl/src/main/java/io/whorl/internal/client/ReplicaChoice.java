@@ -1,10 +1,10 @@
 package io.whorl.internal.client;
 
-import io.whorl.core.request.ReplicaOnly;
+import io.whorl.core.node.request.ReplicaOnly;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.coordinate.ReadResult;
-import io.whorl.core.liveness.PeerMonitor;
+import io.whorl.core.membership.liveness.PeerMonitor;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;

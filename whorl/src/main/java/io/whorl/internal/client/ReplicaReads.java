@@ -4,7 +4,7 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.call.DataCall.ReadCall;
 import java.util.function.Predicate;
 

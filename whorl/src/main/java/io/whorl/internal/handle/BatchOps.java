@@ -3,7 +3,7 @@ package io.whorl.internal.handle;
 import io.whorl.api.Batch;
 import io.whorl.api.RequestKind;
 import io.whorl.core.message.value.KeyedMutation;
-import io.whorl.core.request.KeyRequest.BatchRequest;
+import io.whorl.core.node.request.KeyRequest.BatchRequest;
 import io.whorl.core.version.ByteKey;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bucket.KeyList;

@@ -7,7 +7,7 @@ import io.whorl.api.KeyVersion;
 import io.whorl.core.coordinate.read.KeyInspection;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.HybridTimestamp;
 import io.whorl.core.version.Sibling;

@@ -3,7 +3,7 @@ package io.whorl.internal.handle;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.RequestKind;
 import io.whorl.core.message.value.Mutation;
-import io.whorl.core.request.KeyRequest.ReadRequest;
+import io.whorl.core.node.request.KeyRequest.ReadRequest;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bulk.BulkOps;
 import io.whorl.internal.request.Op;

@@ -1,7 +1,7 @@
 package io.whorl.internal.host;
 
 import io.whorl.core.config.Config;
-import io.whorl.core.runtime.NodeListener;
+import io.whorl.core.node.runtime.NodeListener;
 import io.whorl.core.spi.RandomSource;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.platform.Platform;

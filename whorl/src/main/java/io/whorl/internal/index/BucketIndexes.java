@@ -6,7 +6,7 @@ import io.whorl.api.Index;
 import io.whorl.api.IndexField;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.IndexDefinition;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.bucket.BucketView;
 import java.util.List;
 import java.util.Objects;

@@ -3,7 +3,7 @@ package io.whorl.internal.index;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.value.CandidateRange;
-import io.whorl.core.request.KeyRequest.CandidateRequest;
+import io.whorl.core.node.request.KeyRequest.CandidateRequest;
 import io.whorl.core.ring.IndexDefinition;
 import io.whorl.core.store.field.JsonFieldReader;
 import io.whorl.core.store.field.TermCodec;

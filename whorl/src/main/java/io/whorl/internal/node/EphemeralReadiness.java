@@ -1,8 +1,8 @@
 package io.whorl.internal.node;
 
 import io.whorl.core.node.NodeMonitor;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
-import io.whorl.core.state.ClusterState;
 import io.whorl.internal.admin.RollingRestart;
 import io.whorl.internal.admin.SafeStopCheck;
 import org.slf4j.Logger;

@@ -1,6 +1,6 @@
 package io.whorl.internal.node;
 
-import io.whorl.core.cluster.ReplicaSurvey;
+import io.whorl.core.node.cluster.ReplicaSurvey;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.LossConsent;
 

@@ -2,9 +2,9 @@ package io.whorl.internal.node;
 
 import io.whorl.core.congestion.Backoff;
 import io.whorl.core.node.NodeMonitor;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.core.spi.Lane;
-import io.whorl.core.state.ClusterState;
-import io.whorl.core.state.RebalanceProgress;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -1,14 +1,14 @@
 package io.whorl.internal.node;
 
-import io.whorl.core.cluster.ReplicaSurvey;
 import io.whorl.core.membership.LastCopyCheck;
 import io.whorl.core.node.Node;
 import io.whorl.core.node.NodeMonitor;
-import io.whorl.core.shard.LaneStatus;
+import io.whorl.core.node.cluster.ReplicaSurvey;
+import io.whorl.core.node.shard.LaneStatus;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.StorageException;
-import io.whorl.core.state.ClusterState;
 import io.whorl.internal.host.SelfReplacement;
 import java.util.List;
 import java.util.Optional;

@@ -11,7 +11,7 @@ import io.whorl.core.feature.register.RegisterReservations;
 import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.value.Callback;
-import io.whorl.core.request.Gateway;
+import io.whorl.core.node.request.Gateway;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.ChangeReservation;
 import io.whorl.internal.request.UpdateQueues.UpdateTurn;

@@ -1,7 +1,7 @@
 package io.whorl.internal.request;
 
-import io.whorl.core.admission.ConcurrencyLimit;
 import io.whorl.core.config.AdmissionLimits;
+import io.whorl.core.node.admission.ConcurrencyLimit;
 import io.whorl.internal.platform.Platform;
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -1,10 +1,10 @@
 package io.whorl.internal.request;
 
 import io.whorl.api.Holder;
-import io.whorl.core.request.Gateway;
+import io.whorl.core.node.request.Gateway;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
 

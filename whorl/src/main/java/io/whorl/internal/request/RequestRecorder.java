@@ -2,7 +2,7 @@ package io.whorl.internal.request;
 
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestResult;
-import io.whorl.core.request.Gateway;
+import io.whorl.core.node.request.Gateway;
 import io.whorl.internal.flight.FlightEvents;
 import io.whorl.internal.platform.Platform;
 

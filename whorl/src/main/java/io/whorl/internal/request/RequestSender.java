@@ -1,7 +1,7 @@
 package io.whorl.internal.request;
 
 import io.whorl.core.message.value.Callback;
-import io.whorl.core.request.Gateway;
+import io.whorl.core.node.request.Gateway;
 
 /**
  * Sends a request, usually by {@link Gateway#submit}.

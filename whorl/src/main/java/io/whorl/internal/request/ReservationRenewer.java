@@ -7,7 +7,7 @@ import io.whorl.core.feature.register.RegisterReservations;
 import io.whorl.core.feature.transaction.RegisterAddress;
 import io.whorl.core.feature.transaction.StepReply;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
-import io.whorl.core.request.KeyRequest.RegisterRequest;
+import io.whorl.core.node.request.KeyRequest.RegisterRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.internal.platform.Platform;
 import java.util.Collection;

@@ -4,7 +4,7 @@ import io.whorl.core.feature.scan.QuorumScan.ScanRange;
 import io.whorl.core.feature.scan.QuorumScan.ScanResult;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
-import io.whorl.core.request.Gateway;
+import io.whorl.core.node.request.Gateway;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestSender;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.feature.scan.QuorumScan.ScanRange;
 import io.whorl.core.feature.scan.QuorumScan.ScanResult;
 import io.whorl.core.feature.scan.QuorumScan.ScannedKey;
-import io.whorl.core.request.KeyRequest.ScanRequest;
+import io.whorl.core.node.request.KeyRequest.ScanRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bucket.KeyList;

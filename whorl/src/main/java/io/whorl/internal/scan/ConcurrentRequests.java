@@ -2,7 +2,7 @@ package io.whorl.internal.scan;
 
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
-import io.whorl.core.request.Gateway;
+import io.whorl.core.node.request.Gateway;
 import io.whorl.internal.request.RequestSender;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -3,7 +3,7 @@ package io.whorl.internal.scan;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.value.Callback;
-import io.whorl.core.request.Gateway;
+import io.whorl.core.node.request.Gateway;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.RequestSender;
 import java.util.ArrayList;

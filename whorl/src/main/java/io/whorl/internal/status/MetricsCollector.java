@@ -1,15 +1,15 @@
 package io.whorl.internal.status;
 
 import io.whorl.api.Metrics;
-import io.whorl.core.admission.AdmissionSnapshot;
-import io.whorl.core.admission.QueueSnapshot;
 import io.whorl.core.handoff.HintBudget.TargetHints;
 import io.whorl.core.message.LivenessMessage.PeerStatus;
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.node.NodeMonitor;
+import io.whorl.core.node.admission.AdmissionSnapshot;
+import io.whorl.core.node.admission.QueueSnapshot;
+import io.whorl.core.node.runtime.MemberSnapshot;
 import io.whorl.core.ring.Member;
-import io.whorl.core.runtime.MemberSnapshot;
 import io.whorl.core.spi.StorageCache;
 import io.whorl.core.spi.StorageMemory;
 import io.whorl.core.spi.Transport;

@@ -2,7 +2,7 @@ package io.whorl.internal.status;
 
 import io.whorl.api.RingStatus;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.stream.IntStream;
 
 /** Converts the ring of a cluster state to its form in the API. */

@@ -1,8 +1,8 @@
 package io.whorl.internal.status;
 
 import io.whorl.api.NodeStatus;
-import io.whorl.core.liveness.SickPeer;
-import io.whorl.core.liveness.SickPeer.Symptom;
+import io.whorl.core.membership.liveness.SickPeer;
+import io.whorl.core.membership.liveness.SickPeer.Symptom;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

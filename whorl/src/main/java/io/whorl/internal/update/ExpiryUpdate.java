@@ -4,7 +4,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.value.Mutation;
-import io.whorl.core.request.Gateway;
+import io.whorl.core.node.request.Gateway;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Sibling;
 import io.whorl.internal.bucket.BucketView;

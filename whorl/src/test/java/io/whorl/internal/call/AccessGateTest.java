@@ -20,7 +20,7 @@ import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.TransactionBucket;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import io.whorl.internal.call.DataCall.BatchCall;
 import io.whorl.internal.call.DataCall.CreateBucketCall;

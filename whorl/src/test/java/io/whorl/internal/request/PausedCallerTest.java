@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.api.RequestKind;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.meter.Meters;
-import io.whorl.core.request.Gateway;
+import io.whorl.core.node.request.Gateway;
 import io.whorl.core.ring.NodeId;
 import io.whorl.internal.lane.CombiningLaneGroup;
 import io.whorl.internal.platform.Platform;

@@ -15,7 +15,7 @@ import io.whorl.api.Registers;
 import io.whorl.api.Transaction;
 import io.whorl.api.ValueTooLargeException;
 import io.whorl.core.ring.TransactionBucket;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.client.ConnectedClient;
 import io.whorl.support.Waits;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
-import io.whorl.core.liveness.PeerMonitor;
+import io.whorl.core.membership.liveness.PeerMonitor;
 import io.whorl.core.message.CrossZoneMessage.ZoneRead;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Callback;

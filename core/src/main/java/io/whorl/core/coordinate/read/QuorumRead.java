@@ -19,9 +19,9 @@ import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.RetirementState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.SendResult;
-import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.Record;
 
 /**

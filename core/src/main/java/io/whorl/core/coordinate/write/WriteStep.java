@@ -1,6 +1,5 @@
 package io.whorl.core.coordinate.write;
 
-import io.whorl.core.commit.GroupCommit;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
@@ -13,6 +12,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
+import io.whorl.core.store.commit.GroupCommit;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;

@@ -6,7 +6,7 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.version.DotSet;
 import java.util.BitSet;

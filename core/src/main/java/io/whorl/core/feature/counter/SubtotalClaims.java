@@ -15,7 +15,7 @@ import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.CounterRestart;

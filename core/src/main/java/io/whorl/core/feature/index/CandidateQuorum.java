@@ -10,7 +10,7 @@ import io.whorl.core.message.CandidatePage;
 import io.whorl.core.message.ScanMessage.CountReport;
 import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,7 +1,7 @@
 package io.whorl.core.feature.index;
 
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;

@@ -3,7 +3,7 @@ package io.whorl.core.feature.index;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.IndexDefinition;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

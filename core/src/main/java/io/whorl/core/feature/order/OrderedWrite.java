@@ -10,7 +10,7 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import java.util.function.Consumer;
 
 /**

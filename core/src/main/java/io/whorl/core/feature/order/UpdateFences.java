@@ -7,7 +7,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.coordinate.WriteResult;
-import io.whorl.core.liveness.PeerMonitor;
+import io.whorl.core.membership.liveness.PeerMonitor;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.ReplicaMessage.KeyedRecord;
 import io.whorl.core.message.value.Callback;

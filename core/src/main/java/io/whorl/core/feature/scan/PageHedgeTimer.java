@@ -1,7 +1,7 @@
 package io.whorl.core.feature.scan;
 
 import io.whorl.core.coordinate.ShardContext;
-import io.whorl.core.liveness.PeerMonitor;
+import io.whorl.core.membership.liveness.PeerMonitor;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;

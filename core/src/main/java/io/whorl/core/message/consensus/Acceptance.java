@@ -1,6 +1,6 @@
 package io.whorl.core.message.consensus;
 
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 
 /**
  * A voter's acceptance of a proposed state for an epoch.

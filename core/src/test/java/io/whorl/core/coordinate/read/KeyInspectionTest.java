@@ -9,7 +9,7 @@ import io.whorl.core.coordinate.MovingSlotFixture;
 import io.whorl.core.coordinate.ScriptedEpochs;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Failure.FailureType;
-import io.whorl.core.request.KeyRequest.ExplainRequest;
+import io.whorl.core.node.request.KeyRequest.ExplainRequest;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;

@@ -8,7 +8,7 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.message.value.Mutation.AddMutation;
-import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.core.node.request.KeyRequest.WriteRequest;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;

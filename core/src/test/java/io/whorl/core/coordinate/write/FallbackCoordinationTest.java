@@ -19,7 +19,7 @@ import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.meter.Counter;
-import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.core.node.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.testing.RecordingCallback;

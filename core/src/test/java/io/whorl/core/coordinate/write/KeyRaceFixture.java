@@ -11,7 +11,7 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.AcknowledgementContent;
 import io.whorl.core.message.value.KeyedMutation;
 import io.whorl.core.message.value.Mutation;
-import io.whorl.core.request.KeyRequest.BatchRequest;
+import io.whorl.core.node.request.KeyRequest.BatchRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;

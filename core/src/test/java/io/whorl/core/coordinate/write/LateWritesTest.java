@@ -14,7 +14,7 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.KeyedMutation;
 import io.whorl.core.message.value.Mutation;
-import io.whorl.core.request.KeyRequest;
+import io.whorl.core.node.request.KeyRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;

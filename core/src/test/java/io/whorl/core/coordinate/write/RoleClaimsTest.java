@@ -11,7 +11,7 @@ import io.whorl.core.message.OrderMessage.Claim;
 import io.whorl.core.message.OrderMessage.ClaimResponse;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Mutation;
-import io.whorl.core.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.DotSet;

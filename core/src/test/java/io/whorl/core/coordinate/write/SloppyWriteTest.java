@@ -18,7 +18,7 @@ import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Counter;
-import io.whorl.core.request.KeyRequest.WriteRequest;
+import io.whorl.core.node.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;

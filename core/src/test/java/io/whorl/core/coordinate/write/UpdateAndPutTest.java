@@ -13,7 +13,7 @@ import io.whorl.core.message.Message;
 import io.whorl.core.message.PeerRequest;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.message.value.RejectionReason;
-import io.whorl.core.state.ClusterChange.ChangeBucket;
+import io.whorl.core.ring.state.ClusterChange.ChangeBucket;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;

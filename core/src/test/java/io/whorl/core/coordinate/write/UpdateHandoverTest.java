@@ -13,7 +13,7 @@ import io.whorl.core.message.TransferMessage;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.version.DotSet;

@@ -17,7 +17,7 @@ import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.util.ArrayList;

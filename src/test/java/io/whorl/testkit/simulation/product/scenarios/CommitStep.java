@@ -3,7 +3,7 @@ package io.whorl.testkit.simulation.product.scenarios;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import java.util.Optional;
 

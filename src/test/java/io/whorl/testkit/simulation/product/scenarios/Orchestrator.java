@@ -1,6 +1,6 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
-import io.whorl.core.state.RebalanceProgress;
+import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;

@@ -1,7 +1,7 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
 import io.whorl.api.WhorlException;
-import io.whorl.core.liveness.PeerMonitor;
+import io.whorl.core.membership.liveness.PeerMonitor;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.product.scenarios.SickScenario.Sickness;

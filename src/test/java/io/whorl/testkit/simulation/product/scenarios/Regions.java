@@ -7,7 +7,7 @@ import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.faults.MemberFaults;
 import io.whorl.testkit.simulation.product.Machine;

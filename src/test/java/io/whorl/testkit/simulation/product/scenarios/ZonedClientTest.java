@@ -12,7 +12,7 @@ import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.ClusterMessage;
-import io.whorl.core.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.world.HostRegistry;

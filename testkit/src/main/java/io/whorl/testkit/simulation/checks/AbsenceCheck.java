@@ -3,7 +3,7 @@ package io.whorl.testkit.simulation.checks;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.world.SimulatedHost;

@@ -4,7 +4,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.Slot;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.util.ArrayList;

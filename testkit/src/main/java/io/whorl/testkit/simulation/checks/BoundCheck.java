@@ -1,9 +1,9 @@
 package io.whorl.testkit.simulation.checks;
 
+import io.whorl.core.node.shard.ReplicaSnapshot;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.shard.ReplicaSnapshot;
 import io.whorl.core.store.index.SizeLedger;
 import java.util.Map;
 import java.util.Optional;

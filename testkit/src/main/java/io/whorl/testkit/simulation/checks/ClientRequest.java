@@ -8,7 +8,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.EffectiveQuorums;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.ReplicaSlots;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SimulatedProcess;

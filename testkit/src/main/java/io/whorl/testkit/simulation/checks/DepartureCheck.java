@@ -2,8 +2,8 @@ package io.whorl.testkit.simulation.checks;
 
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Space;
-import io.whorl.core.state.ClusterState;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;

@@ -6,7 +6,7 @@ import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.ReplicaSlots;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.world.ProbeCounters;
 import io.whorl.testkit.simulation.world.SimulatedHost;

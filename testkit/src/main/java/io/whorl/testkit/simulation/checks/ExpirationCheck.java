@@ -4,7 +4,7 @@ import io.whorl.api.Conflicts;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;

@@ -2,7 +2,7 @@ package io.whorl.testkit.simulation.checks;
 
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.world.FirstRelease;
 import io.whorl.testkit.simulation.world.Probe;

@@ -2,7 +2,7 @@ package io.whorl.testkit.simulation.checks;
 
 import io.whorl.core.ring.Move;
 import io.whorl.core.ring.Move.MovePhase;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.testkit.simulation.world.Probe;
 import io.whorl.testkit.simulation.world.ProbeCounters;
 import java.util.Optional;

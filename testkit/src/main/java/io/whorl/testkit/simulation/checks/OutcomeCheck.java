@@ -12,7 +12,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.Sibling;
 import io.whorl.testkit.simulation.Checker;

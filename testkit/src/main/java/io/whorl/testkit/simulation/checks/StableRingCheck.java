@@ -1,13 +1,13 @@
 package io.whorl.testkit.simulation.checks;
 
+import io.whorl.core.node.shard.ReplicaSnapshot;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.shard.ReplicaSnapshot;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Space;
-import io.whorl.core.state.ClusterState;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.SimulatedHost;

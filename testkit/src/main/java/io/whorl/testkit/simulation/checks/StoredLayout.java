@@ -2,11 +2,11 @@ package io.whorl.testkit.simulation.checks;
 
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.codec.ClusterStateCodec;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
-import io.whorl.core.state.ClusterState;
-import io.whorl.core.state.codec.ClusterStateCodec;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.ByteReader;

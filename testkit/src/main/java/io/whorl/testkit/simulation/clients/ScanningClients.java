@@ -10,7 +10,7 @@ import io.whorl.core.feature.scan.QuorumScan.ScanResult;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
-import io.whorl.core.request.KeyRequest.ScanRequest;
+import io.whorl.core.node.request.KeyRequest.ScanRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.ReplicaId;

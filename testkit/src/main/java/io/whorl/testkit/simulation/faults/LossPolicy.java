@@ -1,7 +1,7 @@
 package io.whorl.testkit.simulation.faults;
 
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Space;
-import io.whorl.core.state.ClusterState;
 import io.whorl.testkit.simulation.checks.History;
 import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.SimulatedHost;

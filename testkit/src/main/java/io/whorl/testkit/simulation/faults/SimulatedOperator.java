@@ -2,8 +2,8 @@ package io.whorl.testkit.simulation.faults;
 
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
-import io.whorl.core.state.ClusterChange;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.testkit.simulation.world.HostRegistry;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.SimulatedHost;

@@ -9,7 +9,7 @@ import io.whorl.core.message.TransferMessage;
 import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.testkit.simulation.world.SimulatedTransport.SimulatedConnection;
 import java.util.HashMap;
 import java.util.Map;

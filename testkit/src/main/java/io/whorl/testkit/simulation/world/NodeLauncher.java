@@ -2,8 +2,8 @@ package io.whorl.testkit.simulation.world;
 
 import io.whorl.core.config.Config;
 import io.whorl.core.node.Node;
-import io.whorl.core.runtime.NodeListener;
-import io.whorl.core.runtime.Ports;
+import io.whorl.core.node.runtime.NodeListener;
+import io.whorl.core.node.runtime.Ports;
 import java.util.function.Consumer;
 
 /** Starts the node of a simulated process. */

@@ -1,6 +1,6 @@
 package io.whorl.testkit.simulation.world;
 
-import io.whorl.core.runtime.Ports;
+import io.whorl.core.node.runtime.Ports;
 import io.whorl.core.spi.Lane;
 import io.whorl.internal.lane.LaneGroup;
 import java.util.List;

@@ -1,0 +1,204 @@
+package io.whorl.core.node.cluster;
+
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.node.runtime.ConnectionTable;
+import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.Move.MovePhase;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.RebalanceProgress;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes an ephemeral node leave when it is closed. Runs on the cluster lane.
+ *
+ * <p>The epoch that marks the node as leaving also passes its vote on. Its slots then move away like those of any leaving
+ * member. The node gives up when its time runs out, and leaves the rest to {@link EphemeralRemoval}. It also gives up as soon as no
+ * member stays to receive the data.
+ *
+ * <p>When all nodes close together, most of them thus stop as leaving members. They may start again with their directories, so
+ * a node revokes a leave that an earlier incarnation has requested.
+ */
+final class EphemeralLeave {
+    private static final Logger LOG = LoggerFactory.getLogger(EphemeralLeave.class);
+
+    private static final long POLL_NANOS = 50_000_000L;
+    private static final long PROPOSAL_TIMEOUT_NANOS = 5_000_000_000L;
+
+    /** The time after the timeout in which the node still passes its vote on, and aborts the moves that writes depend on. */
+    private static final long WIND_DOWN_NANOS = 2_000_000_000L;
+
+    private enum LeavePhase {
+        /** This incarnation has not asked to leave. */
+        STAYING,
+        /** The application or an operator has asked, or the voters are too old to revoke the leave. */
+        REQUESTED,
+        /** The node is being closed, and hands over its slots. */
+        HANDING_OVER,
+        /** The time has run out. */
+        WINDING_DOWN,
+        ENDED
+    }
+
+    private final NodeContext context;
+    private final ConnectionTable connections;
+    private final ClusterHost cluster;
+    private final Set<ClusterChange> inFlight = new LinkedHashSet<>();
+
+    private LeavePhase phase = LeavePhase.STAYING;
+    private long deadline;
+    private Runnable done = () -> {};
+
+    EphemeralLeave(NodeContext context, ConnectionTable connections, ClusterHost cluster) {
+        this.context = context;
+        this.connections = connections;
+        this.cluster = cluster;
+    }
+
+    void onLeaveRequested() {
+        if (phase == LeavePhase.STAYING) {
+            phase = LeavePhase.REQUESTED;
+        }
+    }
+
+    boolean isClosing() {
+        return phase != LeavePhase.STAYING && phase != LeavePhase.REQUESTED;
+    }
+
+    /** Returns true if the node must begin no further move. */
+    boolean hasGivenUp() {
+        return phase == LeavePhase.WINDING_DOWN || phase == LeavePhase.ENDED;
+    }
+
+    /** Returns the change that revokes the leave of an earlier incarnation, if there is such a leave. */
+    Optional<ClusterChange> revocation(ClusterState state) {
+        return state.member(context.id())
+                .filter(self -> phase == LeavePhase.STAYING
+                        && cluster.membership().isEphemeral()
+                        && self.status() == Member.MembershipStatus.LEAVING)
+                .map(self -> new ClusterChange.Admit(self, Optional.empty()));
+    }
+
+    /** Lets the leave go on if a voter of an older version has ignored the {@link #revocation}. */
+    void onRevocationAnswered(ClusterState state) {
+        if (revocation(state).isPresent()) {
+            onLeaveRequested();
+        }
+    }
+
+    /** @param whenDone run once, when the node has left, has stopped, or has given up */
+    void start(long timeoutNanos, Runnable whenDone) {
+        done = whenDone;
+        if (phase == LeavePhase.ENDED || context.state().isEmpty()) {
+            end();
+        } else {
+            phase = LeavePhase.HANDING_OVER;
+            deadline = cluster.membership().now() + timeoutNanos;
+            poll();
+        }
+    }
+
+    /** Called when the node's membership has ended, or the node stops. */
+    void end() {
+        phase = LeavePhase.ENDED;
+        Runnable waiting = done;
+        done = () -> {};
+        waiting.run();
+    }
+
+    private void poll() {
+        if (phase == LeavePhase.ENDED) {
+            return;
+        }
+        ClusterState state = context.newestState();
+        if (isClusterClosing(state)) {
+            LOG.info(
+                    "Node {} closes without leaving, because no member stays to take over",
+                    context.describe(context.id()));
+            end();
+            return;
+        }
+        long overdueNanos = cluster.membership().now() - deadline;
+        if (overdueNanos >= 0) {
+            phase = LeavePhase.WINDING_DOWN;
+        }
+        List<ClusterChange> needed = neededChanges(state);
+        if (overdueNanos >= WIND_DOWN_NANOS || (overdueNanos >= 0 && needed.isEmpty() && !cluster.isProposingMoves())) {
+            LOG.warn(
+                    "Node {} closes before it has handed over all its data: {}. The other members will remove it and rebuild its replicas, unless it has a last copy",
+                    context.describe(context.id()),
+                    describeDelay(state));
+            end();
+        } else {
+            needed.forEach(this::propose);
+            cluster.membership().schedule(POLL_NANOS, this::poll);
+        }
+    }
+
+    /** A member that is merely disconnected may be back in a moment, so only goodbyes count. */
+    private boolean isClusterClosing(ClusterState state) {
+        return stayingMembers(state).isEmpty()
+                || 2 * state.voters().stream().filter(connections::hasClosed).count()
+                        >= state.voters().size();
+    }
+
+    private List<NodeId> stayingMembers(ClusterState state) {
+        return state.members().stream()
+                .filter(member -> member.status() == Member.MembershipStatus.ACTIVE)
+                .map(Member::id)
+                .filter(member -> !member.equals(context.id()) && !connections.hasSentGoodbye(member))
+                .toList();
+    }
+
+    private List<ClusterChange> neededChanges(ClusterState state) {
+        if (state.member(context.id()).orElseThrow().status() == Member.MembershipStatus.ACTIVE) {
+            // Otherwise the vote would go to members that may never learn of it.
+            boolean hasSuccessor = stayingMembers(state).stream().anyMatch(cluster.membership()::isResponsive);
+            return hasSuccessor ? List.of(new ClusterChange.Leave(context.id())) : List.of();
+        }
+        // No write succeeds without the owner of a slot that is being removed.
+        return state.layout().moves().stream()
+                .filter(move -> phase == LeavePhase.WINDING_DOWN
+                        && move.phase() == MovePhase.REMOVING
+                        && move.involves(context.id()))
+                .<ClusterChange>map(move ->
+                        new ClusterChange.AbortMove(new ClusterChange.MoveId(move.partition(), move.startEpoch())))
+                .toList();
+    }
+
+    private void propose(ClusterChange change) {
+        if (inFlight.add(change)) {
+            cluster.membership().change(change, PROPOSAL_TIMEOUT_NANOS, new Callback<>() {
+                @Override
+                public void onSuccess(ClusterState state) {
+                    inFlight.remove(change);
+                }
+
+                @Override
+                public void onFailure(Failure failure) {
+                    inFlight.remove(change);
+                    LOG.debug("Node {}: {} was not applied: {}", context.id(), change, failure.detail());
+                }
+            });
+        }
+    }
+
+    private String describeDelay(ClusterState state) {
+        List<String> silent = stayingMembers(state).stream()
+                .filter(member -> !cluster.membership().isResponsive(member))
+                .map(state::describe)
+                .toList();
+        return silent.isEmpty()
+                ? RebalanceProgress.slotsLeft(state)
+                        + " slots are left to move; raise leaveTimeout and the platform's grace period"
+                : "there is no response from " + silent;
+    }
+}

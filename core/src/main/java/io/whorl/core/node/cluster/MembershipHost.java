@@ -1,0 +1,307 @@
+package io.whorl.core.node.cluster;
+
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.config.Config;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.handoff.HintBudget;
+import io.whorl.core.membership.Contact;
+import io.whorl.core.membership.Membership;
+import io.whorl.core.membership.Membership.MembershipSettings;
+import io.whorl.core.membership.MembershipContext;
+import io.whorl.core.message.ClusterMessage;
+import io.whorl.core.message.DataMessage;
+import io.whorl.core.message.Envelope;
+import io.whorl.core.message.LivenessMessage;
+import io.whorl.core.message.RetirementMessage;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.node.runtime.ConnectionTable;
+import io.whorl.core.node.runtime.GuardedLane;
+import io.whorl.core.node.runtime.LivenessTable;
+import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.node.runtime.Outbox;
+import io.whorl.core.node.shard.ShardGroup;
+import io.whorl.core.ring.Address;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Departures;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.Transport.SendResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * Connects {@link Membership} to the node: provides the services that it needs, and dispatches cluster messages to it
+ * and to the other parts on the cluster lane.
+ */
+public final class MembershipHost implements MembershipContext {
+    private final NodeContext context;
+    private final PlantedBugs bugs;
+    private final ConnectionTable connections;
+    private final LivenessTable liveness;
+    private final ClusterHost cluster;
+    private final Lane lane;
+    private final Membership membership;
+    private final FailureDetectorHost failureDetector;
+    private final AutomaticRemoval removal;
+    private final EphemeralRemoval ephemeralRemoval;
+    private final RetirementHost retirement;
+    private final IdentityGuard identityGuard;
+    private final RollbackGuard rollbackGuard;
+
+    private boolean hasRestarted;
+
+    MembershipHost(
+            NodeContext context,
+            ConnectionTable connections,
+            LivenessTable table,
+            Outbox outbox,
+            ShardGroup shards,
+            HintBudget hintBudget,
+            ClusterHost cluster,
+            Member self) {
+        this.context = context;
+        this.bugs = context.bugs();
+        this.connections = connections;
+        this.liveness = table;
+        this.cluster = cluster;
+        this.lane = new GuardedLane(context.ports().cluster(), context::runGuarded);
+        this.identityGuard = new IdentityGuard(context, this, cluster.readiness());
+        this.rollbackGuard = new RollbackGuard(context);
+        Config options = context.options();
+        this.membership = new Membership(
+                this,
+                context.ports().storage(),
+                context.ports().random().fork("membership"),
+                self,
+                new MembershipSettings(
+                        options.get(NodeOptions.CLUSTER_NAME),
+                        options.get(NodeOptions.CONTACT_POINTS),
+                        options.find(NodeOptions.FOUNDING_NODES),
+                        options.get(NodeOptions.PARTITIONS),
+                        options.nanos(NodeOptions.DISCOVERY_INTERVAL),
+                        options.nanos(NodeOptions.MAX_OPTIONAL_WAIT),
+                        options.find(NodeOptions.REPLACES),
+                        options.find(NodeOptions.REJOINS)));
+        this.failureDetector = new FailureDetectorHost(context, table, shards, hintBudget, lane);
+        this.removal = new AutomaticRemoval(context, this, cluster.losses(), table, lane);
+        this.ephemeralRemoval = new EphemeralRemoval(context, this, connections, table, removal);
+        this.retirement = new RetirementHost(context, connections, outbox, shards, lane, membership);
+    }
+
+    void start() {
+        membership.start();
+        hasRestarted = membership.storedState().isPresent();
+        removal.start();
+    }
+
+    void stop(FailureType kind, String detail) {
+        retirement.stop();
+        membership.stop(kind, detail);
+    }
+
+    public void onMessage(NodeId from, long incarnation, ClusterMessage message) {
+        if (message instanceof LivenessMessage.PingAck ack) {
+            identityGuard.onProbeAck(from, incarnation, ack.number());
+            rollbackGuard.onPosition(from, incarnation, ack.position());
+        } else if (message instanceof LivenessMessage.Ping probe) {
+            rollbackGuard.onPosition(from, incarnation, probe.position());
+            cluster.losses().onProbe(from);
+        }
+        if (message instanceof LivenessMessage typed) {
+            failureDetector.onMessage(from, incarnation, typed);
+        } else if (message instanceof RetirementMessage typed) {
+            retirement.onMessage(from, typed);
+        } else if (message instanceof ClusterMessage.Goodbye || message instanceof ClusterMessage.GoodbyeAck) {
+            cluster.drainProtocol().onMessage(from, incarnation, message);
+        } else if (message instanceof DataMessage typed) {
+            cluster.dataReports().onMessage(from, typed);
+        } else {
+            membership.onMessage(from, message);
+        }
+    }
+
+    /** Returns the guard that decides which process is accepted as which member. */
+    public IdentityGuard identityGuard() {
+        return identityGuard;
+    }
+
+    /** Returns the guard that tracks the storage positions of the members. */
+    public RollbackGuard rollbackGuard() {
+        return rollbackGuard;
+    }
+
+    public EphemeralRemoval ephemeralRemoval() {
+        return ephemeralRemoval;
+    }
+
+    /** Returns the protocol that this class hosts. */
+    public Membership protocol() {
+        return membership;
+    }
+
+    public MembershipProblems problems() {
+        return cluster.problems();
+    }
+
+    /** Returns this node's failure detector. */
+    public FailureDetectorHost failureDetector() {
+        return failureDetector;
+    }
+
+    void change(ClusterChange change, long timeoutNanos, Callback<ClusterState> callback) {
+        if (change.equals(new ClusterChange.Leave(context.id()))) {
+            cluster.ephemeralLeave().onLeaveRequested();
+        }
+        membership.change(change, timeoutNanos, callback);
+    }
+
+    boolean isClosing() {
+        return cluster.drainProtocol().isDraining() || cluster.ephemeralLeave().isClosing();
+    }
+
+    public boolean hasRestarted() {
+        return hasRestarted;
+    }
+
+    @Override
+    public Lane lane() {
+        return lane;
+    }
+
+    @Override
+    public PlantedBugs bugs() {
+        return bugs;
+    }
+
+    @Override
+    public boolean send(NodeId to, ClusterMessage message) {
+        if (context.hasEnded()) {
+            return false;
+        }
+        Envelope envelope = new Envelope(0, context.epoch(), message);
+        return context.ports()
+                .transport()
+                .map(transport -> transport.send(to, envelope) == SendResult.SENT)
+                .orElse(false);
+    }
+
+    @Override
+    public void send(Address to, ClusterMessage message) {
+        Envelope envelope = new Envelope(0, context.epoch(), message);
+        context.ports().transport().ifPresent(transport -> transport.send(to, envelope));
+    }
+
+    @Override
+    public boolean isConnected(NodeId other) {
+        return connections.incarnation(other).isPresent();
+    }
+
+    @Override
+    public long maxDistanceNanos() {
+        return liveness.distances().maxDistanceNanos();
+    }
+
+    @Override
+    public boolean isResponsive(NodeId node) {
+        return node.equals(context.id()) || (isConnected(node) && !liveness.isSuspect(node));
+    }
+
+    @Override
+    public boolean isPersistent() {
+        return context.options().get(NodeOptions.PERSISTENT);
+    }
+
+    @Override
+    public Optional<Boolean> isPersistent(NodeId member) {
+        // A restart of this node forgets the members' reports, but not their storage positions.
+        return cluster.dataReports()
+                .isPersistent(member)
+                .or(() -> rollbackGuard.hasPosition(member) ? Optional.of(true) : Optional.empty());
+    }
+
+    @Override
+    public boolean isEphemeral() {
+        return context.options().get(NodeOptions.EPHEMERAL);
+    }
+
+    @Override
+    public boolean isFormerMember() {
+        return context.options().get(NodeOptions.FORMER_MEMBER);
+    }
+
+    @Override
+    public Departures departures() {
+        List<NodeId> closing = new ArrayList<>();
+        List<NodeId> closed = new ArrayList<>();
+        if (!isPersistent() && cluster.drainProtocol().isDraining()) {
+            closing.add(context.id());
+        }
+        for (Member member : context.state().map(ClusterState::members).orElse(List.of())) {
+            NodeId id = member.id();
+            if (connections.hasSentGoodbye(id) && !isPersistent(id).orElse(true)) {
+                (isConnected(id) ? closing : closed).add(id);
+            }
+        }
+        return new Departures(closing, closed, ephemeralRemoval.absent(), ephemeralRemoval.replaceable());
+    }
+
+    @Override
+    public Optional<String> incompleteReplicas(NodeId replaced) {
+        return cluster.dataReports().survey().incompleteReplicas(replaced);
+    }
+
+    @Override
+    public List<Contact> contacts() {
+        return identityGuard.contacts();
+    }
+
+    @Override
+    public OptionalInt level(NodeId other) {
+        if (bugs.has(PlantedBug.LEVEL_RAISED_UNASKED) && context.state().isPresent()) {
+            return OptionalInt.of(ClusterLevel.LATEST);
+        }
+        return other.equals(context.id())
+                ? OptionalInt.of(context.options().get(NodeOptions.LEVEL))
+                : connections.level(other);
+    }
+
+    @Override
+    public void connectTo(Member member) {
+        context.ports().transport().ifPresent(transport -> transport.addPeer(member.id(), member.address()));
+    }
+
+    @Override
+    public void forget(NodeId former) {
+        context.ports().transport().ifPresent(transport -> transport.removePeer(former));
+    }
+
+    @Override
+    public void publish(ClusterState state) {
+        failureDetector.setMembers(state);
+        cluster.publish(state);
+        retirement.onStateChanged(state);
+        ephemeralRemoval.watch();
+    }
+
+    @Override
+    public void failStart(String reason) {
+        context.lifecycle().failStart(reason);
+    }
+
+    @Override
+    public void onLeftCluster(String reason) {
+        cluster.leftCluster(reason);
+    }
+
+    @Override
+    public void fail(RuntimeException cause) {
+        context.lifecycle().fail(cause);
+    }
+}

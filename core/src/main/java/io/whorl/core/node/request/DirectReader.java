@@ -1,0 +1,262 @@
+package io.whorl.core.node.request;
+
+import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.RequestFailures;
+import io.whorl.core.coordinate.TimestampSource;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.replica.Replica;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.Move;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.ZoneSlots;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.store.LockFreeReader;
+import io.whorl.core.version.MalformedBytesException;
+import io.whorl.core.version.Record;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.IntPredicate;
+
+/**
+ * Serves reads of one lane's partitions on the caller's thread, if R is 1 and this node has a complete replica. The
+ * result is what the lane would have returned at some instant during the read.
+ *
+ * <p>The lane publishes its cluster state, and the partitions for which it has stopped serving reads, in one immutable
+ * view. It replaces the view on every change, and clears it before it adopts another state. A read is served directly
+ * only if
+ *
+ * <ul>
+ *   <li>the view's state is the newest that the node knows, so that no caller gets a result from an older state than it
+ *       has seen;
+ *   <li>in that state the bucket is the one that the caller expects, R is 1, and this node serves reads;
+ *   <li>the replica permits the read: see {@link LockFreeReader} for its records, its seen-set and its health;
+ *   <li>after the record was read, the view is unchanged and the node has not ended.
+ * </ul>
+ *
+ * <p>In all other cases, and if the record cannot be read, the request is passed to the lane, which alone diagnoses and
+ * reports errors.
+ *
+ * <p>{@link #tryRead} can be called on any thread; all other methods are called on the lane.
+ */
+public final class DirectReader {
+    private final NodeContext context;
+    private final PlantedBugs bugs;
+    private final TimestampSource timestamps;
+    private final Lane lane;
+    /**
+     * Indexed by bucket, and then by the partition's index within the lane. The lane modifies it while other threads
+     * read.
+     */
+    private final Map<Long, AtomicReferenceArray<ReplicaEntry>> entries = new ConcurrentSkipListMap<>();
+
+    private int partitions;
+    private volatile LaneView view;
+
+    /** The lane's current cluster state and stopped partitions. Compared by identity. */
+    private static final class LaneView {
+        private final ClusterState state;
+        private final BitSet stopped;
+
+        LaneView(ClusterState state, BitSet stopped) {
+            this.state = state;
+            this.stopped = stopped;
+        }
+    }
+
+    /** The entry for one replica. */
+    private static final class ReplicaEntry {
+        /** The entry that all idle replicas share, because they are empty. */
+        static final ReplicaEntry IDLE = new ReplicaEntry(null);
+
+        private final LockFreeReader reader;
+        /** Cached for the most recently used state. A reader with another state computes it again. */
+        private volatile ReadPermission permission;
+
+        ReplicaEntry(LockFreeReader reader) {
+            this.reader = reader;
+        }
+    }
+
+    /**
+     * Whether this node may serve reads of a replica in one cluster state. The bucket is null if it may not.
+     *
+     * @param isLocalQuorum whether this node alone is a majority of the replicas in its zone
+     */
+    private record ReadPermission(
+            ClusterState state, BucketDefinition bucket, ReplicaSlots slots, boolean isLocalQuorum) {
+        static ReadPermission of(ClusterState state, long bucketNumber, int partition, NodeId self) {
+            Optional<BucketDefinition> bucket = state.bucket(bucketNumber);
+            if (bucket.isEmpty()) {
+                return new ReadPermission(state, null, null, false);
+            }
+            ReplicaSlots slots = state.slots(bucket.get(), partition);
+            String zone = state.zoneOf(self);
+            boolean isLocalQuorum = !zone.isEmpty()
+                    && ZoneSlots.of(state, bucket.get(), partition, zone).readQuorum() == 1;
+            return new ReadPermission(state, slots.isReader(self) ? bucket.get() : null, slots, isLocalQuorum);
+        }
+
+        boolean allows(BucketDefinition assumed, int quorum) {
+            return bucket != null
+                    && (bucket == assumed || bucket.fingerprint() == assumed.fingerprint())
+                    && (quorum == ReplicaSlots.LOCAL_QUORUM ? isLocalQuorum : readQuorum(quorum) == 1);
+        }
+
+        private int readQuorum(int quorum) {
+            return quorum == 0 ? slots.readQuorum() : slots.cappedRead(quorum);
+        }
+    }
+
+    public DirectReader(NodeContext context, TimestampSource timestamps, Lane lane) {
+        this.context = context;
+        this.bugs = context.bugs();
+        this.timestamps = timestamps;
+        this.lane = lane;
+    }
+
+    /** Makes a replica available for direct reads. */
+    public void add(Replica replica) {
+        set(replica.id(), new ReplicaEntry(replica.store().lockFreeReader()));
+    }
+
+    /** Registers an idle replica, which is empty until it is {@linkplain #add added}. */
+    public void addIdle(ReplicaId id) {
+        set(id, ReplicaEntry.IDLE);
+    }
+
+    /** Removes a replica that is about to be erased. */
+    public void remove(Replica replica) {
+        replica.store().lockFreeReader().close();
+        set(replica.id(), null);
+    }
+
+    private void set(ReplicaId id, ReplicaEntry entry) {
+        int lanes = context.ports().lanes().size();
+        entries.computeIfAbsent(id.bucket(), bucket -> new AtomicReferenceArray<>((partitions + lanes - 1) / lanes))
+                .set(id.partition() / lanes, entry);
+    }
+
+    private ReplicaEntry entry(long bucket, int partition) {
+        AtomicReferenceArray<ReplicaEntry> bucketEntries = entries.get(bucket);
+        return bucketEntries == null
+                ? null
+                : bucketEntries.get(partition / context.ports().lanes().size());
+    }
+
+    /** Suspends direct reads, because the lane is about to adopt another state. */
+    public void suspend(ClusterState state) {
+        view = null;
+        partitions = state.ring().partitions();
+    }
+
+    /** Resumes direct reads after the lane has adopted a state. */
+    public void resume(ClusterState state, IntPredicate hasStopped) {
+        BitSet stopped = new BitSet();
+        for (Move move : state.layout().moves()) {
+            stopped.set(move.partition(), hasStopped.test(move.partition()));
+        }
+        if (bugs.has(PlantedBug.DIRECT_READ_AFTER_STOP)) {
+            stopped.clear();
+        }
+        entries.keySet().removeIf(bucket -> state.bucket(bucket).isEmpty());
+        view = new LaneView(state, stopped);
+    }
+
+    /** Stops direct reads of a partition for which the lane has stopped serving reads. */
+    public void stopPartition(int partition) {
+        if (bugs.has(PlantedBug.DIRECT_READ_AFTER_STOP)) {
+            return;
+        }
+        LaneView before = view;
+        if (before != null) {
+            BitSet stopped = (BitSet) before.stopped.clone();
+            stopped.set(partition);
+            view = new LaneView(before.state, stopped);
+        }
+    }
+
+    /**
+     * Serves a read on the calling thread, if possible.
+     *
+     * @param knownState the newest state that the node knew when the read began
+     * @return false if the read must be passed to the lane; the callback has not been called in that case
+     */
+    boolean tryRead(
+            ClusterState knownState,
+            BucketDefinition assumed,
+            int partition,
+            byte[] key,
+            CoordinatorOptions options,
+            Callback<ReadResult> callback) {
+        LaneView before = view;
+        if (before == null || before.state != knownState || before.stopped.get(partition)) {
+            return false;
+        }
+        ReplicaEntry entry = entry(assumed.number(), partition);
+        ReadPermission permission = entry == null ? null : permission(entry, knownState, assumed.number(), partition);
+        if (permission == null || !permission.allows(assumed, options.quorum())) {
+            return false;
+        }
+        long startedAt = lane.nanoTime();
+        ReadResult result = read(before, entry, permission.bucket, partition, key, options);
+        if (result == null) {
+            return false;
+        }
+        if (lane.nanoTime() - startedAt >= options.timeoutNanos()) {
+            callback.onFailure(RequestFailures.timedOut(0, 1, "the read"));
+        } else {
+            timestamps.onReturned(result, lane.wallMillis());
+            callback.onSuccess(result);
+        }
+        return true;
+    }
+
+    private ReadResult read(
+            LaneView before,
+            ReplicaEntry entry,
+            BucketDefinition bucket,
+            int partition,
+            byte[] key,
+            CoordinatorOptions options) {
+        Record record = entry == ReplicaEntry.IDLE ? Record.empty() : read(entry.reader, key, options.isStrict(bucket));
+        if (entry == ReplicaEntry.IDLE && entry(bucket.number(), partition) != entry) {
+            return null; // woken meanwhile; may have a write acknowledged before this read began
+        }
+        if (record == null || view != before || context.hasEnded()) {
+            return null;
+        }
+        return ReadResult.of(record, bucket.options(), context.clock()::lower);
+    }
+
+    private ReadPermission permission(ReplicaEntry entry, ClusterState state, long bucket, int partition) {
+        if (entry == ReplicaEntry.IDLE) {
+            return ReadPermission.of(state, bucket, partition, context.id());
+        }
+        ReadPermission permission = entry.permission;
+        if (permission == null || permission.state != state) {
+            permission = ReadPermission.of(state, bucket, partition, context.id());
+            entry.permission = permission;
+        }
+        return permission;
+    }
+
+    private static Record read(LockFreeReader reader, byte[] key, boolean strict) {
+        try {
+            return reader.read(key, strict);
+        } catch (StorageException | MalformedBytesException e) {
+            // The lane's own read hits the same error, and handles it.
+            return null;
+        }
+    }
+}

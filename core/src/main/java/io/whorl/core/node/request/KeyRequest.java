@@ -1,0 +1,609 @@
+package io.whorl.core.node.request;
+
+import io.whorl.core.coordinate.CoordinatorOptions;
+import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.RequestParameters;
+import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.coordinate.read.KeyInspection;
+import io.whorl.core.coordinate.read.QuorumGet;
+import io.whorl.core.feature.index.CandidateScan;
+import io.whorl.core.feature.register.RegisterOperation;
+import io.whorl.core.feature.register.RegisterPage;
+import io.whorl.core.feature.register.RegisterRange;
+import io.whorl.core.feature.register.RegisterResult;
+import io.whorl.core.feature.scan.QuorumScan;
+import io.whorl.core.feature.scan.QuorumScan.ScanRange;
+import io.whorl.core.feature.scan.QuorumScan.ScanResult;
+import io.whorl.core.feature.transaction.CommitResult;
+import io.whorl.core.feature.transaction.SwapContent;
+import io.whorl.core.feature.transaction.TransactionEntry;
+import io.whorl.core.message.CandidatePage;
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.CandidateRange;
+import io.whorl.core.message.value.KeyedMutation;
+import io.whorl.core.message.value.Mutation;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.IndexDefinition;
+import io.whorl.core.ring.KeyHash;
+import io.whorl.core.ring.Ring;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.version.Sibling;
+import java.util.List;
+
+/**
+ * A request for the keys of one partition. The same value travels from the handle through the {@link Gateway} to the
+ * shard that owns the partition, and no class on the way knows the kinds of requests.
+ *
+ * <p>Each kind is a record in this file. To add a kind, add a record and a method of {@link KeyRequestVisitor}; the
+ * compiler then demands the rest, including the kind's form in the client protocol.
+ *
+ * @param <R> the result of a successful request
+ */
+public sealed interface KeyRequest<R> {
+
+    /** Returns the partition that the request concerns. */
+    int partition(BucketDefinition bucket, Ring ring);
+
+    /** Returns the size of the request's keys and values, which counts against the lane's admission limit. */
+    long bytes();
+
+    /**
+     * Returns the {@link ClusterLevel} that all members must understand. The node raises the cluster to it before it routes
+     * the request.
+     */
+    int requiredLevel();
+
+    /** Returns how the node routes and counts the request. */
+    RequestType type();
+
+    /** Starts the request on the shard's lane. The code that it starts must complete {@code pending} exactly once. */
+    void start(ShardRequests shard, PendingRequest<R> pending);
+
+    /**
+     * Returns the highest timestamp that the result reveals, or 0 if it reveals none. A client's later writes must
+     * exceed it.
+     */
+    long newestTimestamp(R result);
+
+    /** Calls the visitor's method for this kind of request. */
+    <T> T accept(KeyRequestVisitor<T> visitor);
+
+    /**
+     * Answers the request on the calling thread, if this kind of request has such a shortcut and the local replica
+     * allows it.
+     *
+     * @param state the newest cluster state when the request was submitted
+     * @return false if the request has to go to the lane; the callback has not been called in that case
+     */
+    default boolean tryServeDirectly(
+            DirectReader reads,
+            ClusterState state,
+            BucketDefinition bucket,
+            int partition,
+            CoordinatorOptions options,
+            Callback<R> callback) {
+        return false;
+    }
+
+    /** How the node routes and counts a request. */
+    enum RequestType {
+        /** Reads one key, and counts among the node's reads. */
+        READ,
+        /** Writes keys, and counts among the node's writes. */
+        WRITE,
+        /** Queries replicas in another way, and counts as neither a read nor a write. */
+        QUERY,
+        /** Operates on registers. This is the only type that a linearizable bucket accepts. */
+        REGISTER
+    }
+
+    /**
+     * One method for each kind of request, for code outside core that must handle every kind.
+     *
+     * @param <T> what the methods return
+     */
+    interface KeyRequestVisitor<T> {
+        T read(ReadRequest request);
+
+        T write(WriteRequest request);
+
+        T batch(BatchRequest request);
+
+        T scan(ScanRequest request);
+
+        T candidates(CandidateRequest request);
+
+        T explain(ExplainRequest request);
+
+        T register(RegisterRequest request);
+
+        T registerScan(RegisterScanRequest request);
+
+        T commit(CommitRequest request);
+    }
+
+    /**
+     * Reads a key. If the local replica alone can answer, the callback is called on the submitting thread.
+     *
+     * @param presenceOnly true to find out only whether the key exists, without reading its values
+     * @param replicaOnly null to read a quorum. Otherwise the result is null if the node declines
+     */
+    record ReadRequest(byte[] key, boolean presenceOnly, ReplicaOnly replicaOnly) implements KeyRequest<ReadResult> {
+        /** Creates a request for a quorum read. */
+        public ReadRequest(byte[] key, boolean presenceOnly) {
+            this(key, presenceOnly, null);
+        }
+
+        /** Creates a request for the key's values. */
+        public ReadRequest(byte[] key) {
+            this(key, false);
+        }
+
+        @Override
+        public int partition(BucketDefinition bucket, Ring ring) {
+            return partitionOf(key, bucket, ring);
+        }
+
+        @Override
+        public long bytes() {
+            return key.length;
+        }
+
+        @Override
+        public int requiredLevel() {
+            return ClusterLevel.FIRST;
+        }
+
+        @Override
+        public RequestType type() {
+            // Of the replica nodes that a client asks, the one that sends the values counts the read.
+            return replicaOnly != null && presenceOnly ? RequestType.QUERY : RequestType.READ;
+        }
+
+        @Override
+        public void start(ShardRequests shard, PendingRequest<ReadResult> pending) {
+            RequestParameters parameters = shard.parameters(pending, key);
+            // The steps of afterEarlierWrites, without a task for the many gets that need not wait.
+            if (!shard.admitsRead(pending, parameters)) {
+                return;
+            }
+            if (shard.tryBeginRead(pending)) {
+                begin(shard, parameters, pending);
+            } else {
+                shard.defer(pending, () -> begin(shard, parameters, pending));
+            }
+        }
+
+        private void begin(ShardRequests shard, RequestParameters parameters, Callback<ReadResult> callback) {
+            if (replicaOnly != null) {
+                callback.onSuccess(replicaOnly.read(shard.context(), parameters, !presenceOnly));
+            } else if (presenceOnly) {
+                QuorumGet.readPresence(shard.context(), parameters, callback);
+            } else {
+                QuorumGet.begin(shard.context(), parameters, callback);
+            }
+        }
+
+        @Override
+        public long newestTimestamp(ReadResult result) {
+            return newestOf(result);
+        }
+
+        @Override
+        public <T> T accept(KeyRequestVisitor<T> visitor) {
+            return visitor.read(this);
+        }
+
+        @Override
+        public boolean tryServeDirectly(
+                DirectReader reads,
+                ClusterState state,
+                BucketDefinition bucket,
+                int partition,
+                CoordinatorOptions options,
+                Callback<ReadResult> callback) {
+            // A direct read would copy and verify the values.
+            return !presenceOnly
+                    && replicaOnly == null
+                    && reads.tryRead(state, bucket, partition, key, options, callback);
+        }
+    }
+
+    /**
+     * Writes or deletes a key.
+     *
+     * @param synced see {@link RequestParameters#synced}
+     */
+    record WriteRequest(byte[] key, Mutation write, boolean synced) implements KeyRequest<WriteResult> {
+        /** Creates a request for a write that is as durable as its bucket. */
+        public WriteRequest(byte[] key, Mutation write) {
+            this(key, write, false);
+        }
+
+        @Override
+        public int partition(BucketDefinition bucket, Ring ring) {
+            return partitionOf(key, bucket, ring);
+        }
+
+        @Override
+        public long bytes() {
+            return key.length + (write.isDelete() ? 0 : write.value().length);
+        }
+
+        @Override
+        public int requiredLevel() {
+            if (write.isOrderedAdd()) {
+                return ClusterLevel.CHANGES;
+            }
+            return write.expiry() == 0 ? ClusterLevel.FIRST : ClusterLevel.EXPIRY;
+        }
+
+        @Override
+        public RequestType type() {
+            return RequestType.WRITE;
+        }
+
+        @Override
+        public void start(ShardRequests shard, PendingRequest<WriteResult> pending) {
+            shard.writes().write(pending, shard.parameters(pending, key, synced), write);
+        }
+
+        @Override
+        public long newestTimestamp(WriteResult result) {
+            return result.timestamp();
+        }
+
+        @Override
+        public <T> T accept(KeyRequestVisitor<T> visitor) {
+            return visitor.write(this);
+        }
+    }
+
+    /**
+     * Applies several writes atomically. The quorum is always strict, whatever the options say.
+     *
+     * @param writes at least one write, in ascending order of the keys, which all have the same partition part
+     */
+    record BatchRequest(List<KeyedMutation> writes) implements KeyRequest<WriteResult> {
+        @Override
+        public int partition(BucketDefinition bucket, Ring ring) {
+            return partitionOf(writes.get(0).key(), bucket, ring);
+        }
+
+        @Override
+        public long bytes() {
+            return KeyedMutation.bytes(writes);
+        }
+
+        @Override
+        public int requiredLevel() {
+            return ClusterLevel.STRUCTURES;
+        }
+
+        @Override
+        public RequestType type() {
+            return RequestType.WRITE;
+        }
+
+        @Override
+        public void start(ShardRequests shard, PendingRequest<WriteResult> pending) {
+            RequestParameters parameters =
+                    shard.parameters(pending, writes.get(0).key()).withoutFallbacks();
+            shard.writes().writeBatch(pending, parameters, writes);
+        }
+
+        @Override
+        public long newestTimestamp(WriteResult result) {
+            return result.timestamp();
+        }
+
+        @Override
+        public <T> T accept(KeyRequestVisitor<T> visitor) {
+            return visitor.batch(this);
+        }
+    }
+
+    /** Lists the keys in a key range of one partition. */
+    record ScanRequest(int partition, ScanRange range) implements KeyRequest<ScanResult> {
+        @Override
+        public int partition(BucketDefinition bucket, Ring ring) {
+            return partition;
+        }
+
+        @Override
+        public long bytes() {
+            return range.from().length;
+        }
+
+        @Override
+        public int requiredLevel() {
+            return range.descending() ? ClusterLevel.CHANGES : ClusterLevel.EXPIRY;
+        }
+
+        @Override
+        public RequestType type() {
+            return RequestType.QUERY;
+        }
+
+        @Override
+        public void start(ShardRequests shard, PendingRequest<ScanResult> pending) {
+            RequestParameters parameters =
+                    shard.parameters(pending, range.from()).withoutFallbacks();
+            shard.afterEarlierWrites(
+                    pending, parameters, () -> QuorumScan.begin(shard.context(), parameters, range, pending));
+        }
+
+        @Override
+        public long newestTimestamp(ScanResult result) {
+            return result.entries().stream()
+                    .mapToLong(entry -> newestOf(entry.result()))
+                    .max()
+                    .orElse(0);
+        }
+
+        @Override
+        public <T> T accept(KeyRequestVisitor<T> visitor) {
+            return visitor.scan(this);
+        }
+    }
+
+    /**
+     * Lists the first entries of a range of an index, in several partitions. The node splits the request among its lanes.
+     * See {@link CandidateScan#begin} for the index and the result.
+     *
+     * @param partitions at least one, in ascending order
+     * @param counts whether to count the keys instead of listing them; the index is then null
+     */
+    record CandidateRequest(IndexDefinition index, List<Integer> partitions, CandidateRange range, boolean counts)
+            implements KeyRequest<List<CandidatePage>> {
+        @Override
+        public int partition(BucketDefinition bucket, Ring ring) {
+            return partitions.get(0);
+        }
+
+        @Override
+        public long bytes() {
+            return range.from().length;
+        }
+
+        /** An index has raised the level already, and a listing of keys is not worth raising it. */
+        @Override
+        public int requiredLevel() {
+            return ClusterLevel.FIRST;
+        }
+
+        @Override
+        public RequestType type() {
+            return RequestType.QUERY;
+        }
+
+        @Override
+        public void start(ShardRequests shard, PendingRequest<List<CandidatePage>> pending) {
+            RequestParameters parameters =
+                    shard.parameters(pending, range.from()).withoutFallbacks();
+            shard.afterEarlierWrites(
+                    pending,
+                    parameters,
+                    () -> CandidateScan.begin(
+                            shard.context(), shard.queries(), parameters, index, partitions, range, counts, pending));
+        }
+
+        @Override
+        public long newestTimestamp(List<CandidatePage> result) {
+            return 0;
+        }
+
+        @Override
+        public <T> T accept(KeyRequestVisitor<T> visitor) {
+            return visitor.candidates(this);
+        }
+    }
+
+    /** Finds out which nodes have which versions of a key. */
+    record ExplainRequest(byte[] key) implements KeyRequest<List<KeyInspection.NodeCopy>> {
+        @Override
+        public int partition(BucketDefinition bucket, Ring ring) {
+            return partitionOf(key, bucket, ring);
+        }
+
+        @Override
+        public long bytes() {
+            return key.length;
+        }
+
+        @Override
+        public int requiredLevel() {
+            return ClusterLevel.FIRST;
+        }
+
+        @Override
+        public RequestType type() {
+            return RequestType.QUERY;
+        }
+
+        @Override
+        public void start(ShardRequests shard, PendingRequest<List<KeyInspection.NodeCopy>> pending) {
+            RequestParameters parameters = shard.parameters(pending, key);
+            shard.afterEarlierWrites(
+                    pending, parameters, () -> KeyInspection.begin(shard.context(), parameters, pending));
+        }
+
+        @Override
+        public long newestTimestamp(List<KeyInspection.NodeCopy> result) {
+            return 0;
+        }
+
+        @Override
+        public <T> T accept(KeyRequestVisitor<T> visitor) {
+            return visitor.explain(this);
+        }
+    }
+
+    /** Reads or changes a linearizable register. Of the request's options, only the timeout applies. */
+    record RegisterRequest(RegisterOperation operation) implements KeyRequest<RegisterResult> {
+        @Override
+        public int partition(BucketDefinition bucket, Ring ring) {
+            return partitionOf(operation.key(), bucket, ring);
+        }
+
+        @Override
+        public long bytes() {
+            return operation.key().length + (operation.value() == null ? 0 : operation.value().length);
+        }
+
+        @Override
+        public int requiredLevel() {
+            return operation.timeToLiveMillis() == 0 ? ClusterLevel.FIRST : ClusterLevel.TRANSACTIONS;
+        }
+
+        @Override
+        public RequestType type() {
+            return RequestType.REGISTER;
+        }
+
+        @Override
+        public void start(ShardRequests shard, PendingRequest<RegisterResult> pending) {
+            if (isInReadWindow() && !pending.readWindow().isOpen()) {
+                shard.defer(pending, () -> begin(shard, pending));
+            } else {
+                begin(shard, pending);
+            }
+        }
+
+        /** Gets that wait for an older transaction must not keep the gets of that transaction out. */
+        private boolean isInReadWindow() {
+            return operation.type() == RegisterOperationType.GET && operation.priority() == 0;
+        }
+
+        private void begin(ShardRequests shard, PendingRequest<RegisterResult> pending) {
+            if (isInReadWindow()) {
+                // Each replica sends its value, and only after a whole burst of gets has begun.
+                pending.onValuesHeld((long) pending.bucket.options().replicas()
+                        * shard.registers().expectedValueBytes());
+            }
+            if (operation.timeToLiveMillis() == RegisterAttributes.KEEP_EXPIRY) {
+                ExpiryKeepingReplace.begin(shard.registers(), operation, pending);
+                return;
+            }
+            RegisterAttributes attributes = shard.registers().attributesFor(operation.timeToLiveMillis());
+            shard.registers().begin(operation.toCommand(pending.replicaId(), pending.deadline(), attributes), pending);
+        }
+
+        @Override
+        public long newestTimestamp(RegisterResult result) {
+            return 0;
+        }
+
+        @Override
+        public <T> T accept(KeyRequestVisitor<T> visitor) {
+            return visitor.register(this);
+        }
+    }
+
+    /** Reads a page of the registers of one partition. Of the request's options, only the timeout applies. */
+    record RegisterScanRequest(int partition, RegisterRange range) implements KeyRequest<RegisterPage> {
+        @Override
+        public int partition(BucketDefinition bucket, Ring ring) {
+            return partition;
+        }
+
+        @Override
+        public long bytes() {
+            return range.prefix().length + range.after().length;
+        }
+
+        /** Every replica of registers can list them, because its repairs need that. */
+        @Override
+        public int requiredLevel() {
+            return ClusterLevel.FIRST;
+        }
+
+        @Override
+        public RequestType type() {
+            return RequestType.REGISTER;
+        }
+
+        @Override
+        public void start(ShardRequests shard, PendingRequest<RegisterPage> pending) {
+            shard.registers().scan(pending.replicaId(), range, pending.deadline(), pending);
+        }
+
+        @Override
+        public long newestTimestamp(RegisterPage result) {
+            return 0;
+        }
+
+        @Override
+        public <T> T accept(KeyRequestVisitor<T> visitor) {
+            return visitor.registerScan(this);
+        }
+    }
+
+    /**
+     * Makes one attempt to commit a transaction. The request is submitted for the bucket of its last entry, which is the
+     * newest of its buckets: a node that knows that bucket knows them all. Of the request's options, only the timeout
+     * applies.
+     *
+     * @param entries the transaction's registers in ascending order, of which at least one is written
+     * @param isRetry true if an earlier attempt has met a conflict
+     * @param oldValues what the body has read from each register that it writes; empty if the coordinator has to read that
+     * @param priority the priority with which the transaction has reserved its registers; 0 if it has not
+     */
+    record CommitRequest(List<TransactionEntry> entries, boolean isRetry, List<SwapContent> oldValues, long priority)
+            implements KeyRequest<CommitResult> {
+        /** Creates the request of a client, whose word must not decide what a rollback restores. */
+        public CommitRequest(List<TransactionEntry> entries, boolean isRetry, long priority) {
+            this(entries, isRetry, List.of(), priority);
+        }
+
+        @Override
+        public int partition(BucketDefinition bucket, Ring ring) {
+            return partitionOf(entries.get(entries.size() - 1).key(), bucket, ring);
+        }
+
+        @Override
+        public long bytes() {
+            return entries.stream().mapToLong(TransactionEntry::bytes).sum();
+        }
+
+        @Override
+        public int requiredLevel() {
+            return ClusterLevel.TRANSACTIONS;
+        }
+
+        @Override
+        public RequestType type() {
+            return RequestType.REGISTER;
+        }
+
+        @Override
+        public void start(ShardRequests shard, PendingRequest<CommitResult> pending) {
+            shard.registers().transactions().commit(this, pending.deadline(), pending);
+        }
+
+        @Override
+        public long newestTimestamp(CommitResult result) {
+            return 0;
+        }
+
+        @Override
+        public <T> T accept(KeyRequestVisitor<T> visitor) {
+            return visitor.commit(this);
+        }
+    }
+
+    private static int partitionOf(byte[] key, BucketDefinition bucket, Ring ring) {
+        return KeyHash.partition(bucket.hash(key), ring.partitions());
+    }
+
+    private static long newestOf(ReadResult result) {
+        long newest = 0;
+        for (Sibling sibling : result.siblings()) {
+            newest = Math.max(newest, sibling.timestamp());
+        }
+        return newest;
+    }
+}

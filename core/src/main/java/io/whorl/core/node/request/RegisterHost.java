@@ -1,0 +1,436 @@
+package io.whorl.core.node.request;
+
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.congestion.LargeRecordTurn;
+import io.whorl.core.congestion.LinkWindows;
+import io.whorl.core.coordinate.PeerHealth.Stake;
+import io.whorl.core.coordinate.RequestFailures;
+import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.feature.register.RegisterCaches;
+import io.whorl.core.feature.register.RegisterCommand;
+import io.whorl.core.feature.register.RegisterContext;
+import io.whorl.core.feature.register.RegisterPage;
+import io.whorl.core.feature.register.RegisterRange;
+import io.whorl.core.feature.register.RegisterRequestTable;
+import io.whorl.core.feature.register.RegisterResult;
+import io.whorl.core.feature.register.RegisterSlots;
+import io.whorl.core.feature.register.replica.RegisterHealth;
+import io.whorl.core.feature.register.replica.RegisterService;
+import io.whorl.core.feature.transaction.IntentResolver;
+import io.whorl.core.feature.transaction.RegisterAddress;
+import io.whorl.core.message.Delivery;
+import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
+import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.node.runtime.Outbox;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.Move;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.TransactionBucket;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.RandomSource;
+import io.whorl.core.spi.SkippedTime;
+import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.StorageFailure;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hosts the linearizable registers of one lane's partitions, according to the newest cluster state. Used only on the
+ * lane.
+ */
+public final class RegisterHost implements RegisterContext {
+    /** A smaller value takes fewer bytes than the messages that ask for it. */
+    private static final int MIN_DIGESTED_BYTES = 128;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RegisterHost.class);
+
+    /**
+     * A register may be replaced with a value up to this size while only the engine's reserve is left. The renewal of a
+     * lock is such a change: it needs no space, and rejecting it would take the lock from its owner.
+     */
+    private static final int SMALL_VALUE_BYTES = 64;
+
+    private final NodeContext context;
+    private final ShardContext shard;
+    private final LinkWindows<List<NodeId>> repairLinks = new LinkWindows<>();
+    private final IntPredicate ownsPartition;
+    private final RandomSource random;
+    private final RegisterRequestTable requestTable;
+    private final RegisterCaches caches;
+    private final RegisterService registers;
+    private final Map<ReplicaId, RegisterSlots> slots = new TreeMap<>();
+    private final TransactionHost transactions;
+    private boolean valuesMayExpire;
+
+    /** A decaying maximum of the sizes of the values that this lane has written or served. It starts cautiously. */
+    private int recentValueBytes = 256 << 10;
+
+    /**
+     * @param ownsPartition tests whether a partition belongs to this lane
+     * @param hostOfPartition returns the host on the lane of any partition
+     */
+    public RegisterHost(
+            NodeContext context,
+            Outbox outbox,
+            ShardContext shard,
+            IntPredicate ownsPartition,
+            IntFunction<RegisterHost> hostOfPartition,
+            RandomSource random) {
+        this.context = context;
+        this.shard = shard;
+        this.ownsPartition = ownsPartition;
+        this.random = random;
+        this.requestTable = new RegisterRequestTable(shard.lane(), outbox::nextForwardNumber);
+        this.caches = new RegisterCaches(context.options().get(NodeOptions.REGISTER_CACHE_BYTES));
+        this.registers = new RegisterService(this);
+        this.transactions = new TransactionHost(context, shard, this, hostOfPartition);
+    }
+
+    /** Adopts a newer cluster state. */
+    public void adopt(ClusterState newer) {
+        for (BucketDefinition bucket : newer.buckets()) {
+            if (bucket.options().linearizable()) {
+                for (int partition = 0; partition < newer.ring().partitions(); partition++) {
+                    if (ownsPartition.test(partition)) {
+                        adopt(newer, bucket, partition);
+                    }
+                }
+            }
+        }
+        // Include the stored registers: an earlier incarnation may have ended after it learned that their bucket was
+        // dropped, but before it erased them.
+        Set<ReplicaId> known = registers.stored();
+        known.addAll(slots.keySet());
+        for (ReplicaId id : known) {
+            if (id.bucket() <= newer.epoch() && newer.bucket(id.bucket()).isEmpty()) {
+                slots.remove(id);
+                registers.drop(id);
+                caches.drop(id);
+            }
+        }
+        if (!valuesMayExpire && newer.level() >= ClusterLevel.TRANSACTIONS) {
+            valuesMayExpire = true;
+            registers.findStoredExpiries();
+        }
+        transactions.adopt(newer);
+    }
+
+    private void adopt(ClusterState newer, BucketDefinition bucket, int partition) {
+        ReplicaId id = new ReplicaId(bucket.number(), partition);
+        RegisterSlots known = slots.get(id);
+        if (known != null && known.slotsEpoch() == newer.layout().slotChangeEpoch(partition)) {
+            return;
+        }
+        RegisterSlots current = RegisterSlots.of(newer, bucket, partition);
+        slots.put(id, current);
+        // A node that receives a slot starts empty, even if it owned the slot before. It may have been down, or its
+        // disk may have been full, when it should have dropped the old data.
+        long resetEpoch = newer.layout()
+                .move(partition)
+                .filter(move -> newer.affectedBuckets(move).contains(bucket))
+                .filter(move -> move.incoming().filter(self()::equals).isPresent())
+                .map(Move::startEpoch)
+                .orElse(0L);
+        registers.adopt(id, current, resetEpoch);
+    }
+
+    public void onMessage(Delivery delivery, RegisterMessage message) {
+        if (message instanceof RegisterWriterRequest request) {
+            long deadline =
+                    shard.deadlineClock().limit(delivery.receivedNanos() + request.timeoutNanos(), delivery.beginBy());
+            registers.onWriterRequest(delivery.from(), delivery.incarnation(), request, deadline);
+        } else {
+            registers.onMessage(delivery.from(), delivery.incarnation(), message);
+        }
+    }
+
+    void begin(RegisterCommand command, Callback<RegisterResult> callback) {
+        if (command.value() != null) {
+            recordValue(command.value());
+        }
+        try {
+            if (needsSpace(command)) {
+                shard.requireSpace(command.value().length);
+            }
+        } catch (StorageException e) {
+            callback.onFailure(RequestFailures.notStored(1, "the change of a register", StorageFailure.of(e)));
+            return;
+        }
+        registers.begin(command, transactions.withSpareGates(command, callback));
+    }
+
+    /**
+     * Returns true if a node that is full must reject the command before it is sent. Later, a replica can only leave the
+     * change undecided. A retry is never rejected, because its first attempt may have been applied.
+     */
+    private static boolean needsSpace(RegisterCommand command) {
+        return !command.maybeSent()
+                && command.value() != null
+                && (command.type() == RegisterOperationType.PUT_IF_ABSENT
+                        || command.value().length > SMALL_VALUE_BYTES);
+    }
+
+    private void recordValue(byte[] value) {
+        recentValueBytes = Math.max(value == null ? 0 : value.length, recentValueBytes - recentValueBytes / 16);
+    }
+
+    /** Returns the size that the next value to be read probably does not exceed. */
+    int expectedValueBytes() {
+        return recentValueBytes;
+    }
+
+    TransactionHost transactions() {
+        return transactions;
+    }
+
+    /**
+     * Queues a step of a transaction on this lane. Callable on any lane.
+     *
+     * @param resolves false if the step may return an intent
+     */
+    void submitStep(RegisterCommand command, boolean resolves, Callback<RegisterResult> callback) {
+        shard.execute(() -> {
+            if (resolves) {
+                registers.begin(command, callback);
+            } else {
+                registers.beginUnresolved(command, callback);
+            }
+        });
+    }
+
+    /** Returns the attributes of a value that is written now, with the given time to live, or 0 for none. */
+    RegisterAttributes attributesFor(long timeToLiveMillis) {
+        return RegisterAttributes.of(
+                false, timeToLiveMillis == 0 ? 0 : shard.clock().upper() + timeToLiveMillis);
+    }
+
+    /** Returns the replicas of a bucket that this lane stores. */
+    List<ReplicaId> storedReplicas(long bucket) {
+        return registers.stored().stream().filter(id -> id.bucket() == bucket).toList();
+    }
+
+    void scan(ReplicaId id, RegisterRange range, long deadlineNanos, Callback<RegisterPage> callback) {
+        registers.scan(id, range, deadlineNanos, callback);
+    }
+
+    /**
+     * Returns true if the bucket's registers allow the partition's slots to change again. The caller polls until they
+     * do.
+     */
+    public boolean areSettled(BucketDefinition bucket, int partition, long changed) {
+        return !bucket.options().linearizable()
+                || registers.isSettled(new ReplicaId(bucket.number(), partition), changed);
+    }
+
+    /**
+     * Abandons, on an operator's request, the registers of a bucket or partition that no node has any more. Returns the
+     * number of affected replicas.
+     */
+    public int acceptLoss(BucketDefinition bucket, OptionalInt partition) {
+        int replicas = registers.acceptLoss(id ->
+                id.bucket() == bucket.number() && (partition.isEmpty() || partition.getAsInt() == id.partition()));
+        if (replicas > 0 && TransactionBucket.is(bucket, context.newestState().level())) {
+            LOG.warn(
+                    "Node {}: the lost registers were the records of transactions, so transactions that were in flight"
+                            + " may remain partly applied. Check the data that they were changing",
+                    self());
+        }
+        return replicas;
+    }
+
+    /** Returns the replicas that need an operator. */
+    public RegisterHealth health() {
+        return registers.health();
+    }
+
+    /** Fails all requests in flight, because the node stops. */
+    public void abort(FailureType kind, String detail) {
+        transactions.abort(kind, detail);
+        registers.abort(kind, detail);
+    }
+
+    @Override
+    public NodeId self() {
+        return context.id();
+    }
+
+    @Override
+    public SkippedTime skippedTime() {
+        return shard.clock().skipped();
+    }
+
+    @Override
+    public long now() {
+        return shard.now();
+    }
+
+    @Override
+    public long clusterMillis() {
+        return shard.clock().isKnown() ? shard.clock().lower() : 0;
+    }
+
+    @Override
+    public long estimatedClusterMillis() {
+        return shard.clock().lower();
+    }
+
+    @Override
+    public void resolveIntent(RegisterCommand command, RegisterResult intent, Callback<RegisterResult> callback) {
+        RegisterAddress register = RegisterAddress.of(command.replicaId().bucket(), command.key());
+        IntentResolver.begin(transactions, register, intent, command.deadlineNanos(), callback);
+    }
+
+    @Override
+    public Lane.Timer schedule(long delayNanos, Runnable task) {
+        return shard.schedule(delayNanos, task);
+    }
+
+    @Override
+    public RandomSource random() {
+        return random;
+    }
+
+    @Override
+    public StorageEngine storage() {
+        return context.ports().storage();
+    }
+
+    @Override
+    public boolean hasSpaceForValue() {
+        return context.diskSpace().admitsRegisterValue();
+    }
+
+    @Override
+    public void afterSync(Runnable task) {
+        shard.syncs().afterSync(task);
+    }
+
+    @Override
+    public Optional<RegisterSlots> slots(ReplicaId id) {
+        return Optional.ofNullable(slots.get(id));
+    }
+
+    @Override
+    public boolean isReachable(NodeId peer) {
+        return shard.isReachable(peer);
+    }
+
+    @Override
+    public boolean isUnresponsive(NodeId peer) {
+        return !peer.equals(self()) && shard.peers().mayPassOver(peer, Stake.RESPONSE);
+    }
+
+    @Override
+    public boolean isSilent(NodeId peer) {
+        return shard.isSilent(peer);
+    }
+
+    @Override
+    public LargeRecordTurn largeRecordTurn() {
+        return shard.largeRecordTurn();
+    }
+
+    @Override
+    public LinkWindows<List<NodeId>> repairLinks() {
+        return repairLinks;
+    }
+
+    @Override
+    public boolean prefersDigest(RegisterSlots partition, int valueBytes) {
+        return valueBytes >= MIN_DIGESTED_BYTES
+                && partition.replicaNodes().stream().allMatch(shard.peers()::supportsWriteOrder);
+    }
+
+    @Override
+    public List<NodeId> leaders(List<NodeId> candidates) {
+        return shard.peers().leaders(candidates);
+    }
+
+    @Override
+    public long distanceNanos(RegisterSlots partition) {
+        long farthest = 0;
+        if (shard.peers().hasDistantPeers()) {
+            for (NodeId node : partition.replicaNodes()) {
+                farthest = Math.max(farthest, shard.peers().distanceNanos(node));
+            }
+        }
+        return farthest;
+    }
+
+    @Override
+    public long usualResponseNanos(RegisterSlots partition) {
+        return partition.replicaNodes().stream()
+                .filter(node -> !node.equals(self()))
+                .mapToLong(shard.peers().monitor()::usualNanos)
+                .min()
+                .orElse(0);
+    }
+
+    @Override
+    public void send(NodeId to, RegisterMessage message) {
+        if (to.equals(self())) {
+            respond(to, context.incarnation(), message);
+        } else {
+            shard.send(to, message);
+        }
+    }
+
+    @Override
+    public void sendToWriter(NodeId writer, RegisterWriterRequest request, long deadlineNanos) {
+        if (writer.equals(self())) {
+            shard.execute(() -> registers.onWriterRequest(writer, context.incarnation(), request, deadlineNanos));
+        } else {
+            shard.forward(writer, request, deadlineNanos);
+        }
+    }
+
+    @Override
+    public void respond(NodeId to, long incarnation, RegisterMessage message) {
+        if (message instanceof RegisterMessage.RegisterReplicaResponse response) {
+            recordValue(response.record() == null ? null : response.record().value());
+        }
+        if (to.equals(self())) {
+            shard.execute(() -> registers.onMessage(to, incarnation, message));
+        } else {
+            shard.respond(to, incarnation, message);
+        }
+    }
+
+    @Override
+    public RegisterCaches caches() {
+        return caches;
+    }
+
+    @Override
+    public RegisterRequestTable requests() {
+        return requestTable;
+    }
+
+    @Override
+    public PlantedBugs bugs() {
+        return shard.bugs();
+    }
+
+    /** Forgets the requests of an incarnation whose messages do not reach this lane any more. */
+    public void forgetSender(long incarnation) {
+        registers.forgetSender(incarnation);
+    }
+}

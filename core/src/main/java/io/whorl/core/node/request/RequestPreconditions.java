@@ -1,0 +1,80 @@
+package io.whorl.core.node.request;
+
+import io.whorl.api.Outcome;
+import io.whorl.core.coordinate.RequestFailures;
+import io.whorl.core.coordinate.RequestParameters;
+import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.ring.BucketDefinition;
+import java.util.Optional;
+
+/**
+ * The checks that a request passes on its lane before it starts, and again before each retry. A failed check fails the
+ * callback.
+ */
+final class RequestPreconditions {
+    private final ShardContext shard;
+
+    RequestPreconditions(ShardContext shard) {
+        this.shard = shard;
+    }
+
+    /**
+     * Returns true if the bucket is the one that the caller opened. N, R and W may have changed since; its other
+     * options must not.
+     */
+    static boolean matchesBucket(BucketDefinition assumed, RequestParameters parameters, Callback<?> callback) {
+        BucketDefinition known = parameters.bucket();
+        boolean same = known == assumed || known.fingerprint() == assumed.fingerprint();
+        if (!same) {
+            callback.onFailure(RequestFailures.bucketMismatch(
+                    "this node knows " + known + ", but the request assumes " + assumed));
+        }
+        return same;
+    }
+
+    /** Returns the failure for a request that has not started by its deadline. */
+    Failure expired() {
+        return RequestFailures.overloaded(
+                shard.requests().retryAfterNanos(),
+                "the request has waited for this partition's lane until its deadline");
+    }
+
+    /**
+     * Returns true if the lane is running and has capacity, the deadline has not passed, the bucket was not
+     * dropped, and the zone of a local request has a replica.
+     */
+    boolean admits(RequestParameters parameters, Callback<?> callback) {
+        if (shard.requests().isStopped()) {
+            callback.onFailure(RequestFailures.closed(Outcome.NOT_APPLIED));
+            return false;
+        }
+        if (parameters.isExpired(shard)) {
+            callback.onFailure(expired());
+            return false;
+        }
+        if (shard.requests().isFull()) {
+            callback.onFailure(RequestFailures.overloaded(
+                    shard.requests().retryAfterNanos(),
+                    shard.requests().size() + " requests are in flight on this partition's lane"));
+            return false;
+        }
+        boolean known = shard.slots(parameters.replicaId(), parameters.bucket())
+                .bucket()
+                .isPresent();
+        Optional<Failure> dropped = known ? Optional.empty() : parameters.checkDropped(shard.state());
+        if (dropped.isPresent()) {
+            callback.onFailure(dropped.get());
+        }
+        return dropped.isEmpty() && hasReplicaInZone(parameters, callback);
+    }
+
+    private boolean hasReplicaInZone(RequestParameters parameters, Callback<?> callback) {
+        boolean lacksReplica = parameters.isLocal() && parameters.slots(shard).count() == 0;
+        if (lacksReplica) {
+            callback.onFailure(RequestFailures.noReplicaInZone(shard.zone(), parameters.bucket()));
+        }
+        return !lacksReplica;
+    }
+}

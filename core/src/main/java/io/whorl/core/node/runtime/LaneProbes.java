@@ -1,0 +1,131 @@
+package io.whorl.core.node.runtime;
+
+import io.whorl.core.coordinate.PeerNetwork;
+import io.whorl.core.membership.liveness.PeerMonitor;
+import io.whorl.core.message.Message;
+import io.whorl.core.message.ProbeMessage;
+import io.whorl.core.message.ProbeMessage.LaneProbe;
+import io.whorl.core.message.ProbeMessage.LaneProbeResponse;
+import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.Urgency;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.Transport.SendResult;
+import java.util.BitSet;
+
+/** Connects a node's {@link PeerMonitor} and its {@link Demotions} to its messages. Thread-safe. */
+public final class LaneProbes implements PeerMonitor.PeerProber {
+
+    private final NodeContext context;
+    private final PeerNetwork network;
+    private final LivenessTable liveness;
+    private final PeerMonitor monitor;
+    private final Demotions demotions;
+
+    LaneProbes(NodeContext context, PeerNetwork network, LivenessTable liveness) {
+        this.context = context;
+        this.network = network;
+        this.liveness = liveness;
+        Lane lane = new GuardedLane(context.ports().cluster(), context::runGuarded);
+        this.monitor = new PeerMonitor(lane, this);
+        this.demotions = new Demotions(
+                context,
+                network,
+                lane,
+                peer -> send(peer, new LaneProbe(nextRequestNumber(), 0, false, true, new BitSet())));
+    }
+
+    /** Returns true for a probe and for its response, also in the form of {@link LegacyProbes}. */
+    public static boolean isProbe(Message message) {
+        return message instanceof LaneProbe
+                || message instanceof LaneProbeResponse
+                || (message instanceof ReplicaMessage.Read read
+                        && read.replica().bucket() == ProbeMessage.NO_BUCKET)
+                || (message instanceof ReplicaMessage.RequestRejected rejection
+                        && rejection.replica().bucket() == ProbeMessage.NO_BUCKET);
+    }
+
+    /** Sets the task that runs on the cluster lane whenever this node has announced its demotion. */
+    public void onOwnDemotion(Runnable listener) {
+        demotions.onOwnDemotion(listener);
+    }
+
+    PeerMonitor monitor() {
+        return monitor;
+    }
+
+    Demotions demotions() {
+        return demotions;
+    }
+
+    /** Has the monitor watch a message that is about to be sent, if a caller waits for its response. */
+    void onSending(NodeId to, Message message) {
+        long number = message.request();
+        if (number == 0 || message.urgency() != Urgency.CALLER || message instanceof LaneProbe) {
+            return;
+        }
+        // The frequent messages are tested by class, because instanceof with an interface is slow before JDK 23.
+        if (message instanceof ReplicaMessage.Replicate write) {
+            monitor.onRequest(to, number, write.replica().partition(), true);
+        } else if (message instanceof ReplicaMessage.Read read) {
+            monitor.onRequest(to, number, read.replica().partition(), true);
+        } else if (message instanceof RegisterMessage register) {
+            monitor.onRequest(
+                    to,
+                    number,
+                    register.replica().partition(),
+                    register instanceof RegisterMessage.RegisterReplicaRequest);
+        } else if (message instanceof ReplicaMessage request) {
+            monitor.onRequest(to, number, request.replica().partition(), false);
+        }
+    }
+
+    /** Reports a message from a peer's lane to the monitor. */
+    public void onReceived(NodeId from, Message message, long now) {
+        if (message.urgency() == Urgency.RESPONSE) {
+            monitor.onResponse(from, message.request(), now);
+        }
+        monitor.onActivity(from);
+    }
+
+    /** A probe shows no activity. It comes from the peer's monitor, which also runs while the peer's lanes hang. */
+    public void onProbe(NodeId from, LaneProbe probe) {
+        if (probe.receiverIsSlow()) {
+            demotions.onFoundSlowBy(from);
+        } else if (probe.senderIsDemoted()) {
+            demotions.onAnnounced(from);
+        }
+    }
+
+    public void onResponse(NodeId from, LaneProbeResponse response, long now) {
+        monitor.onResponse(from, response.request(), now);
+        if (response.busy()) {
+            monitor.onActivity(from);
+        }
+    }
+
+    @Override
+    public long nextRequestNumber() {
+        return network.nextRequestNumber();
+    }
+
+    @Override
+    public boolean sendProbe(NodeId peer, long number, int partition) {
+        return send(peer, new LaneProbe(number, partition, monitor.isSlow(peer), false, new BitSet()));
+    }
+
+    private boolean send(NodeId peer, LaneProbe probe) {
+        return network.send(peer, context.epoch(), probe) != SendResult.UNREACHABLE;
+    }
+
+    @Override
+    public long distanceNanos(NodeId peer) {
+        return network.distanceNanos(peer);
+    }
+
+    @Override
+    public boolean isSuspected(NodeId peer) {
+        return liveness.isSuspect(peer);
+    }
+}

@@ -1,0 +1,83 @@
+package io.whorl.core.node.shard;
+
+import io.whorl.core.feature.changes.FollowedBuckets;
+import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.Lane;
+import io.whorl.core.version.DotSet;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+
+/** The shards of a node, one for each lane. Empty until the node starts. Callable on any thread. */
+public final class ShardGroup {
+    private final NodeContext context;
+    private final FollowedBuckets followedBuckets = new FollowedBuckets();
+    private final List<Shard> shards = new ArrayList<>();
+    private final List<Shard> view = Collections.unmodifiableList(shards);
+
+    public ShardGroup(NodeContext context) {
+        this.context = context;
+    }
+
+    /** Creates the shards from what is stored. Called once, when the node starts. */
+    public void open(ShardServices services) {
+        for (Lane lane : context.ports().lanes()) {
+            Shard shard = new Shard(
+                    context, services, followedBuckets, partition -> owning(partition).registers, lane, shards.size());
+            shards.add(shard);
+            context.lifecycle()
+                    .register((kind, detail, stopped) -> shard.runEvenIfStopped(() -> {
+                        shard.stop(kind, detail);
+                        stopped.run();
+                    }));
+        }
+    }
+
+    /** Returns the shards in the order of their lanes. */
+    public List<Shard> all() {
+        return view;
+    }
+
+    public int size() {
+        return shards.size();
+    }
+
+    /** Returns the shard that a partition belongs to. */
+    public Shard owning(int partition) {
+        return shards.get(partition % shards.size());
+    }
+
+    /** Runs a task once every lane has worked off what is queued now. The task is dropped if the queue of a lane is full. */
+    public void afterEachLane(Runnable task) {
+        AtomicInteger remaining = new AtomicInteger(shards.size());
+        for (Lane lane : context.ports().lanes()) {
+            lane.post(() -> {
+                if (remaining.decrementAndGet() == 0) {
+                    task.run();
+                }
+            });
+        }
+    }
+
+    /** Asks every shard for its status. Each calls the consumer on its own lane; a lane that hangs never does. */
+    public void collectStatus(Consumer<LaneStatus> consumer) {
+        shards.forEach(shard -> shard.runEvenIfStopped(() -> consumer.accept(shard.status())));
+    }
+
+    /**
+     * Asks every shard for the writes that no peer is known to have. Each calls the consumer on its own lane. Peers
+     * send no summaries to a draining node, so a running shard also requests their seen-sets for the next call.
+     */
+    public void findUnsharedWrites(Consumer<Map<ReplicaId, DotSet>> consumer) {
+        shards.forEach(shard -> shard.runEvenIfStopped(() -> consumer.accept(shard.unsharedWrites())));
+    }
+
+    /** Copies out all replicas, in order, for tests and checkers. The consumer is called on one of the lanes. */
+    public void inspect(Consumer<List<ReplicaSnapshot>> consumer) {
+        new ReplicaInspector(shards, context.lifecycle()::fail).inspect(consumer);
+    }
+}

@@ -1,0 +1,25 @@
+package io.whorl.core.node.shard;
+
+import io.whorl.core.coordinate.TimestampSource;
+import io.whorl.core.feature.eviction.BucketUsages;
+import io.whorl.core.handoff.HintBudget;
+import io.whorl.core.node.runtime.LivenessTable;
+import io.whorl.core.node.runtime.Outbox;
+
+/**
+ * The collaborators that all shards of a node share.
+ *
+ * @param outbox sends messages to peers
+ * @param liveness shows which peers are dead or suspected
+ * @param timestamps issues the timestamps of this node's writes
+ * @param hintBudget bounds the hints of all shards together
+ * @param bucketUsages the sizes of the bounded buckets in all shards together
+ * @param cluster the parts that run on the cluster lane
+ */
+public record ShardServices(
+        Outbox outbox,
+        LivenessTable liveness,
+        TimestampSource timestamps,
+        HintBudget hintBudget,
+        BucketUsages bucketUsages,
+        ClusterLink cluster) {}

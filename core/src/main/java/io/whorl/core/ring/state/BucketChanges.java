@@ -1,0 +1,151 @@
+package io.whorl.core.ring.state;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.BucketResize;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.NameRules;
+import io.whorl.core.ring.OptionDifferences;
+import io.whorl.core.ring.TransactionBucket;
+import io.whorl.core.ring.state.ClusterChange.ChangeBucket;
+import io.whorl.core.ring.state.ClusterChange.ChangeVerdict;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Creates, changes and drops buckets in a {@link ClusterStateDraft}. */
+final class BucketChanges {
+    private final ClusterStateDraft draft;
+
+    BucketChanges(ClusterStateDraft draft) {
+        this.draft = draft;
+    }
+
+    ChangeVerdict create(ClusterChange.CreateBucket create) {
+        Optional<BucketDefinition> existing = findByName(create.name());
+        if (existing.isPresent()) {
+            return existing.get().options().equals(create.options())
+                    ? ClusterChange.ALREADY_APPLIED
+                    : ClusterStateDraft.rejected(
+                            ClusterChange.RejectionCategory.MISMATCH,
+                            "bucket '" + create.name() + "' exists with other options: "
+                                    + OptionDifferences.all(existing.get().options(), create.options())
+                                    + ". Open it as it is, change it with defineBucket, or choose another name");
+        }
+        if (!NameRules.isValid(create.name())) {
+            return ClusterStateDraft.rejected(
+                    ClusterChange.RejectionCategory.INVALID, NameRules.errorMessage("bucket name", create.name()));
+        }
+        Optional<ChangeVerdict> rejection = checkLevel(create.options());
+        if (rejection.isPresent()) {
+            return rejection.get();
+        }
+        if (draft.buckets.size() >= ClusterState.MAX_BUCKETS) {
+            return ClusterStateDraft.rejected(
+                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
+                    "the cluster has " + ClusterState.MAX_BUCKETS + " buckets, which is the maximum; drop one first");
+        }
+        if (draft.buckets.stream().anyMatch(bucket -> bucket.number() == draft.epoch)) {
+            // A bucket's number is its epoch, so an epoch can create only one bucket.
+            return ClusterChange.RETRY_LATER;
+        }
+        if (draft.before.mustAwaitMoves(create)) {
+            return ClusterChange.RETRY_LATER;
+        }
+        draft.buckets.add(new BucketDefinition(draft.epoch, create.name(), create.options()));
+        return ClusterChange.APPLIED;
+    }
+
+    /**
+     * Returns a rejection if the options need a higher cluster level, because an older member could not decode such a
+     * state.
+     */
+    private Optional<ChangeVerdict> checkLevel(BucketOptions options) {
+        return draft.level < ClusterLevel.of(options)
+                ? Optional.of(ClusterStateDraft.rejected(
+                        ClusterChange.RejectionCategory.NOT_POSSIBLE,
+                        "a bucket with " + options + " needs " + ClusterLevel.describeVersion(ClusterLevel.of(options))
+                                + " on every member"))
+                : Optional.empty();
+    }
+
+    private Optional<BucketDefinition> findByName(String name) {
+        return draft.buckets.stream()
+                .filter(bucket -> bucket.name().equals(name))
+                .findFirst();
+    }
+
+    ChangeVerdict change(ChangeBucket change) {
+        Optional<BucketDefinition> existing = findByName(change.name());
+        if (existing.isEmpty()) {
+            return ClusterStateDraft.rejected(
+                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
+                    "there is no bucket '" + change.name() + "' to change; it may have been dropped");
+        }
+        BucketDefinition bucket = existing.get();
+        BucketOptions current = bucket.options();
+        BucketOptions requested = change.options();
+        if (current.equals(requested)) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        String fixed = OptionDifferences.fixed(current, requested);
+        if (!fixed.isEmpty()) {
+            return ClusterStateDraft.rejected(
+                    ClusterChange.RejectionCategory.MISMATCH,
+                    "bucket '" + bucket.name() + "' exists with options that cannot be changed: " + fixed
+                            + ". Create another bucket and copy the data");
+        }
+        Optional<ChangeVerdict> rejection = checkLevel(requested);
+        if (rejection.isPresent()) {
+            return rejection.get();
+        }
+        // A resize remembers only one previous R and W, so N, R and W cannot change until it is complete. The other
+        // changeable options can.
+        boolean sameCounts = current.replicas() == requested.replicas()
+                && current.readQuorum() == requested.readQuorum()
+                && current.writeQuorum() == requested.writeQuorum();
+        if (findResize(bucket).isPresent() && !sameCounts) {
+            return ClusterStateDraft.rejected(
+                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
+                    "the number of replicas of bucket '" + bucket.name()
+                            + "' is already being changed; wait until its moves have finished");
+        }
+        draft.buckets.remove(bucket);
+        draft.buckets.add(
+                new BucketDefinition(bucket.number(), bucket.name(), requested).withIndexes(bucket.indexes()));
+        draft.buckets.sort(Comparator.comparingLong(BucketDefinition::number));
+        if (current.replicas() != requested.replicas()) {
+            List<Integer> slotCounts = Collections.nCopies(draft.preferenceLists.size(), current.replicas());
+            draft.resizes.add(
+                    new BucketResize(bucket.number(), current.readQuorum(), current.writeQuorum(), slotCounts));
+        }
+        // From this epoch on, replicas reject requests that were made with the previous quorums.
+        Arrays.fill(draft.slotChangeEpochs, draft.epoch);
+        return ClusterChange.APPLIED;
+    }
+
+    private Optional<BucketResize> findResize(BucketDefinition bucket) {
+        return draft.resizes.stream()
+                .filter(resize -> resize.bucket() == bucket.number())
+                .findFirst();
+    }
+
+    ChangeVerdict drop(ClusterChange.DropBucket drop) {
+        if (draft.buckets.stream()
+                .anyMatch(bucket -> bucket.number() == drop.number() && TransactionBucket.is(bucket, draft.level))) {
+            return ClusterStateDraft.rejected(
+                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
+                    "bucket '" + TransactionBucket.NAME
+                            + "' cannot be dropped, because it decides the transactions in flight");
+        }
+        if (!draft.buckets.removeIf(bucket -> bucket.number() == drop.number())) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        draft.resizes.removeIf(entry -> entry.bucket() == drop.number());
+        draft.moves.removeIf(move -> move.bucket() == drop.number());
+        draft.formerReplicas.removeIf(entry -> entry.bucket() == drop.number());
+        return ClusterChange.APPLIED;
+    }
+}

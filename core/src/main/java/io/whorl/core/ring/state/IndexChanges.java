@@ -1,0 +1,78 @@
+package io.whorl.core.ring.state;
+
+import io.whorl.api.IndexField;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.IndexDefinition;
+import io.whorl.core.ring.state.ClusterChange.ChangeVerdict;
+import io.whorl.core.ring.state.ClusterChange.RejectionCategory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Creates and drops the indexes of buckets in a {@link ClusterStateDraft}. */
+final class IndexChanges {
+    private IndexChanges() {}
+
+    static ChangeVerdict create(ClusterStateDraft draft, ClusterChange.CreateIndex create) {
+        Optional<BucketDefinition> found = find(draft, create.bucket());
+        if (found.isEmpty()) {
+            return ClusterStateDraft.rejected(
+                    RejectionCategory.MISMATCH, "the bucket was dropped; open it again by its name");
+        }
+        BucketDefinition bucket = found.get();
+        if (bucket.index(create.field()).isPresent()) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        Optional<String> objection = objection(draft, bucket);
+        if (objection.isPresent()) {
+            return ClusterStateDraft.rejected(RejectionCategory.NOT_POSSIBLE, objection.get());
+        }
+        if (bucket.index(draft.epoch).isPresent()) {
+            // An index's number is its epoch, so an epoch can create only one index of a bucket.
+            return ClusterChange.RETRY_LATER;
+        }
+        List<IndexDefinition> indexes = new ArrayList<>(bucket.indexes());
+        indexes.add(new IndexDefinition(draft.epoch, create.field()));
+        return replace(draft, bucket, indexes);
+    }
+
+    private static Optional<String> objection(ClusterStateDraft draft, BucketDefinition bucket) {
+        if (bucket.options().counters() || bucket.options().linearizable()) {
+            return Optional.of("bucket '" + bucket.name() + "' holds "
+                    + (bucket.options().counters() ? "counters" : "registers")
+                    + ", but only a bucket of values can have indexes");
+        }
+        if (draft.level < ClusterLevel.INDEXES) {
+            return Optional.of(
+                    "an index needs " + ClusterLevel.describeVersion(ClusterLevel.INDEXES) + " on every member");
+        }
+        if (bucket.indexes().size() >= IndexField.MAX_PER_BUCKET) {
+            return Optional.of("bucket '" + bucket.name() + "' has " + IndexField.MAX_PER_BUCKET
+                    + " indexes, which is the maximum; drop one of " + bucket.indexedFields() + " first");
+        }
+        return Optional.empty();
+    }
+
+    static ChangeVerdict drop(ClusterStateDraft draft, ClusterChange.DropIndex drop) {
+        Optional<BucketDefinition> bucket = find(draft, drop.bucket());
+        if (bucket.flatMap(found -> found.index(drop.number())).isEmpty()) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        List<IndexDefinition> indexes = new ArrayList<>(bucket.get().indexes());
+        indexes.removeIf(index -> index.number() == drop.number());
+        return replace(draft, bucket.get(), indexes);
+    }
+
+    private static Optional<BucketDefinition> find(ClusterStateDraft draft, long number) {
+        return draft.buckets.stream()
+                .filter(bucket -> bucket.number() == number)
+                .findFirst();
+    }
+
+    private static ChangeVerdict replace(
+            ClusterStateDraft draft, BucketDefinition bucket, List<IndexDefinition> indexes) {
+        draft.buckets.set(draft.buckets.indexOf(bucket), bucket.withIndexes(indexes));
+        return ClusterChange.APPLIED;
+    }
+}

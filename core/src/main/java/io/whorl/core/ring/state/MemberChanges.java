@@ -1,0 +1,290 @@
+package io.whorl.core.ring.state;
+
+import io.whorl.core.ring.Address;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.Move;
+import io.whorl.core.ring.Move.MovePhase;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.Ring;
+import io.whorl.core.ring.placement.Placement;
+import io.whorl.core.ring.state.ClusterChange.ChangeVerdict;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Applies membership changes to a {@link ClusterStateDraft}, and computes the new target ring. */
+final class MemberChanges {
+    private final ClusterStateDraft draft;
+
+    MemberChanges(ClusterStateDraft draft) {
+        this.draft = draft;
+    }
+
+    ChangeVerdict apply(ClusterChange change) {
+        if (change instanceof ClusterChange.Admit admit) {
+            return admit(admit);
+        } else if (change instanceof ClusterChange.Relocate relocate) {
+            return relocate(relocate);
+        } else if (change instanceof ClusterChange.Reweigh reweigh) {
+            return reweigh(reweigh);
+        } else if (change instanceof ClusterChange.Leave leave) {
+            return leave(leave.node());
+        } else if (change instanceof ClusterChange.CompleteLeave left) {
+            return completeLeave(left.node());
+        } else if (change instanceof ClusterChange.Remove remove) {
+            return remove(remove.node(), Optional.empty());
+        } else if (change instanceof ClusterChange.Replace replace) {
+            return replace(replace);
+        } else if (change instanceof ClusterChange.Rebalance) {
+            return rebalance();
+        }
+        throw new IllegalArgumentException("unknown kind of change: " + change);
+    }
+
+    private ChangeVerdict admit(ClusterChange.Admit admit) {
+        Member member = admit.member().with(Member.MembershipStatus.ACTIVE);
+        NodeId id = member.id();
+        if (draft.wasRemoved(id) || draft.has(id, Member.MembershipStatus.REMOVED)) {
+            return ClusterStateDraft.rejected(
+                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
+                    "node " + id + " at " + member.address() + " was a member and has left or was removed. "
+                            + ClusterState.ADVICE_TO_FORMER_MEMBER);
+        }
+        if (admit.member().status() == Member.MembershipStatus.LEAVING
+                && draft.has(id, Member.MembershipStatus.LEAVING)) {
+            draft.put(draft.member(id).orElseThrow().with(Member.MembershipStatus.ACTIVE));
+            planTarget(latestRing());
+            return ClusterChange.APPLIED;
+        }
+        if (draft.member(id).isPresent()) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        if (draft.members.size() >= ClusterState.MAX_MEMBERS) {
+            return notPossible(
+                    "the cluster has " + ClusterState.MAX_MEMBERS + " members, which is the maximum; remove one first");
+        }
+        Optional<Member> occupant = memberAt(member.address());
+        if (occupant.isPresent() && !occupant.map(Member::id).equals(admit.replaced())) {
+            return notPossible("the address " + member.address() + " of node " + id + " belongs to member "
+                    + occupant.get().id()
+                    + ": give the node another address, or remove that member if it is permanently lost");
+        }
+        draft.put(member);
+        // If another proposer has removed the replaced member in the meantime, its slots have already been reassigned.
+        Optional<Member> replaced = admit.replaced()
+                .flatMap(draft::member)
+                .filter(lost -> lost.status() != Member.MembershipStatus.REMOVED)
+                .or(() -> predecessorIn(member.zone()));
+        if (replaced.isPresent()) {
+            remove(replaced.get().id(), Optional.of(id));
+        } else {
+            planTarget(latestRing());
+        }
+        // Moves to the new member would wait for any other closed member.
+        draft.departures.closed().forEach(closed -> remove(closed, Optional.empty()));
+        return ClusterChange.APPLIED;
+    }
+
+    private Optional<Member> predecessorIn(String zone) {
+
+        List<NodeId> candidates = new ArrayList<>(draft.departures.closed());
+        candidates.addAll(draft.departures.replaceable());
+        return draft.activeMembers().stream()
+                .filter(member -> member.zone().equals(zone) && candidates.contains(member.id()))
+                .findFirst();
+    }
+
+    private Optional<Member> memberAt(Address address) {
+        return draft.members.stream()
+                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
+                .filter(member -> member.address().equals(address))
+                .findFirst();
+    }
+
+    private ChangeVerdict relocate(ClusterChange.Relocate relocate) {
+        Optional<Member> member = draft.member(relocate.node());
+        if (member.isEmpty()) {
+            return notAMember(relocate.node());
+        }
+        Member current = member.get();
+        if (current.address().equals(relocate.address())) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        Optional<Member> occupant = memberAt(relocate.address());
+        if (occupant.isPresent()) {
+            return notPossible("the address " + relocate.address() + " already belongs to member "
+                    + occupant.get().id() + ", so node " + current.id() + " cannot move there");
+        }
+        draft.put(new Member(current.id(), relocate.address(), current.zone(), current.weight(), current.status()));
+        return ClusterChange.APPLIED;
+    }
+
+    private ChangeVerdict reweigh(ClusterChange.Reweigh reweigh) {
+        if (reweigh.weight() < 1 || reweigh.weight() > Member.MAX_WEIGHT) {
+            return ClusterStateDraft.rejected(
+                    ClusterChange.RejectionCategory.INVALID,
+                    "weight must be between 1 and " + Member.MAX_WEIGHT + ", but was " + reweigh.weight());
+        }
+        Optional<Member> member = draft.member(reweigh.node());
+        if (member.isEmpty()) {
+            return notAMember(reweigh.node());
+        }
+        Member current = member.get();
+        if (current.weight() == reweigh.weight()) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        draft.put(new Member(current.id(), current.address(), current.zone(), reweigh.weight(), current.status()));
+        planTarget(latestRing());
+        return ClusterChange.APPLIED;
+    }
+
+    private ChangeVerdict rebalance() {
+        Ring previous = latestRing();
+        if (Placement.isEven(previous, draft.activeMembers())) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        planTarget(previous);
+        return ClusterChange.APPLIED;
+    }
+
+    private ChangeVerdict leave(NodeId node) {
+        if (draft.wasRemoved(node) || draft.has(node, Member.MembershipStatus.LEAVING)) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        Optional<Member> member = draft.member(node);
+        if (member.isEmpty() || member.get().status() == Member.MembershipStatus.REMOVED) {
+            return notAMember(node);
+        }
+        if (draft.activeMembers().size() < 2) {
+            return notPossible("node " + node + " is the last member that is active, so no node could take its data;"
+                    + " close it instead, or let another node join first");
+        }
+        draft.put(member.get().with(Member.MembershipStatus.LEAVING));
+        planTarget(latestRing());
+        return ClusterChange.APPLIED;
+    }
+
+    private ChangeVerdict completeLeave(NodeId node) {
+        if (draft.wasRemoved(node)) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        if (!draft.has(node, Member.MembershipStatus.LEAVING) || draft.isReferenced(node)) {
+            return notPossible("node " + node + " has not handed over all of its slots yet");
+        }
+        draft.forget(node);
+        return ClusterChange.APPLIED;
+    }
+
+    private ChangeVerdict replace(ClusterChange.Replace replace) {
+        if (!draft.has(replace.replacement(), Member.MembershipStatus.ACTIVE)) {
+            return notAMember(replace.replacement());
+        }
+        if (replace.replacement().equals(replace.lost())) {
+            return notPossible("node " + replace.replacement() + " cannot replace itself");
+        }
+        return remove(replace.lost(), Optional.of(replace.replacement()));
+    }
+
+    private ChangeVerdict remove(NodeId node, Optional<NodeId> replacement) {
+        if (draft.wasRemoved(node) || draft.has(node, Member.MembershipStatus.REMOVED)) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        Optional<Member> member = draft.member(node);
+        if (member.isEmpty()) {
+            return notAMember(node);
+        }
+        if (draft.activeMembers().stream().allMatch(active -> active.id().equals(node))) {
+            return notPossible("node " + node + " is the last member that is active and cannot be removed");
+        }
+        draft.put(member.get().with(Member.MembershipStatus.REMOVED));
+        draft.recordRemoved(node);
+        excludeFromLayout(node);
+        Ring previous = latestRing();
+        planTarget(replacement.map(next -> substituted(previous, node, next)).orElse(previous));
+        return ClusterChange.APPLIED;
+    }
+
+    /**
+     * Takes a removed node out of all moves and former replicas. From this epoch on, its slots neither serve reads nor
+     * acknowledge writes.
+     */
+    private void excludeFromLayout(NodeId node) {
+        draft.formerReplicas.removeIf(former -> former.node().equals(node));
+        for (Move move : List.copyOf(draft.moves)) {
+            if (move.involves(node)) {
+                draft.moves.remove(move);
+                withoutLost(move, node).ifPresent(draft.moves::add);
+                draft.slotChangeEpochs[move.partition()] = draft.epoch;
+            }
+        }
+        for (int partition = 0; partition < draft.preferenceLists.size(); partition++) {
+            if (draft.preferenceLists.get(partition).contains(node)) {
+                draft.slotChangeEpochs[partition] = draft.epoch;
+                cancelSlotRemoval(partition);
+            }
+        }
+    }
+
+    /** Cancels the removal of a slot, because its owner may have writes whose only other copy was on the lost node. */
+    private void cancelSlotRemoval(int partition) {
+        draft.moves.removeIf(move -> move.partition() == partition && move.phase() == MovePhase.REMOVING);
+    }
+
+    private Optional<Move> withoutLost(Move move, NodeId node) {
+        boolean incoming = move.incoming().filter(node::equals).isPresent();
+        return switch (move.phase()) {
+            case COPYING -> incoming ? Optional.empty() : Optional.of(move.excluded(draft.epoch));
+            case EXCLUDED -> incoming ? rebuiltBy(move, move.outgoing().orElseThrow()) : Optional.of(move);
+            case ADDING, REMOVING, REMOVING_LOST -> Optional.empty();
+        };
+    }
+
+    /**
+     * Returns a move in which the excluded node rebuilds its own slot from the other slots, because the incoming node
+     * is lost. If the excluded node is lost too, the result is empty and a later move rebuilds the slot.
+     */
+    private Optional<Move> rebuiltBy(Move move, NodeId outgoing) {
+        if (draft.has(outgoing, Member.MembershipStatus.REMOVED)) {
+            return Optional.empty();
+        }
+        return Optional.of(new Move(
+                move.partition(),
+                move.bucket(),
+                move.rank(),
+                MovePhase.EXCLUDED,
+                move.outgoing(),
+                move.outgoing(),
+                draft.epoch));
+    }
+
+    private Ring latestRing() {
+        return draft.target.orElseGet(() -> Ring.of(draft.preferenceLists));
+    }
+
+    private static Ring substituted(Ring ring, NodeId node, NodeId replacement) {
+        List<List<NodeId>> lists = new ArrayList<>();
+        for (int partition = 0; partition < ring.partitions(); partition++) {
+            List<NodeId> list = ring.preferenceList(partition);
+            int rank = list.indexOf(node);
+            boolean listed = list.contains(replacement);
+            lists.add(
+                    rank < 0 || listed && list.indexOf(replacement) < rank
+                            ? list
+                            : PreferenceListSteps.replaced(list, rank, replacement));
+        }
+        return Ring.of(lists);
+    }
+
+    private void planTarget(Ring previous) {
+        Ring target = Placement.plan(draft.activeMembers(), previous.partitions(), Optional.of(previous), draft.bugs);
+        draft.target = Optional.of(target);
+    }
+
+    private static ChangeVerdict notAMember(NodeId node) {
+        return notPossible("this cluster has no member with node id " + node);
+    }
+
+    private static ChangeVerdict notPossible(String reason) {
+        return ClusterStateDraft.rejected(ClusterChange.RejectionCategory.NOT_POSSIBLE, reason);
+    }
+}

@@ -1,0 +1,139 @@
+package io.whorl.core.store.commit;
+
+import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.version.DotSet;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Syncs the storage engine for one lane, and notifies each replica of how much of its seen-set is durable. Writes whose
+ * acknowledgement waits for a sync trigger one immediately, and share it if they wait together. Other writes are synced
+ * within an interval.
+ */
+public final class SyncScheduler {
+    private final Lane lane;
+    private final StorageEngine storage;
+    private final long interval;
+    private final Consumer<StorageException> onFailure;
+    private List<Participant> dirty = new ArrayList<>();
+    private List<SyncWaiter> waiting = new ArrayList<>();
+    private boolean syncing;
+    private boolean syncQueued;
+    private boolean unsynced;
+    private boolean scheduled;
+
+    /** A replica, as the scheduler sees it. */
+    public interface Participant {
+
+        /** Called when a sync begins. Returns the seen-set that the sync will make durable. */
+        DotSet syncing();
+
+        /** Called when the sync has finished, with the seen-set that {@link #syncing} returned. */
+        void markDurable(DotSet synced);
+    }
+
+    private record SyncWaiter(Runnable task, Lane.Trace trace) {}
+
+    /**
+     * @param interval how long a write may remain unsynced if no task waits for it, in nanoseconds
+     * @param onFailure called on the lane when a sync fails, in which case nothing is marked durable
+     */
+    public SyncScheduler(Lane lane, StorageEngine storage, long interval, Consumer<StorageException> onFailure) {
+        this.lane = lane;
+        this.storage = storage;
+        this.interval = interval;
+        this.onFailure = onFailure;
+    }
+
+    /**
+     * Schedules a sync within the interval for a replica that has changed for the first time since the last sync began.
+     */
+    public void markDirty(Participant replica) {
+        dirty.add(replica);
+        scheduleSync();
+    }
+
+    /** Unregisters a dropped replica, so that later syncs are not reported to it. */
+    public void forget(Participant replica) {
+        dirty.removeIf(replica::equals);
+        scheduleSync();
+    }
+
+    /** Schedules a sync within the interval. */
+    public void scheduleSync() {
+        unsynced = true;
+        if (!scheduled && !syncing) {
+            scheduled = true;
+            lane.schedule(untilNext(), () -> {
+                scheduled = false;
+                startSync();
+            });
+        }
+    }
+
+    /**
+     * Returns the delay until the next multiple of the interval. All lanes of a node sync at these instants, so that
+     * one sync of the log serves them all.
+     */
+    private long untilNext() {
+        return interval - Math.floorMod(lane.nanoTime(), interval);
+    }
+
+    /**
+     * Runs the task on the lane once everything applied so far is durable. The sync begins after the lane's queued
+     * tasks, so that it covers their changes too.
+     */
+    public void afterSync(Runnable task) {
+        waiting.add(new SyncWaiter(task, lane.trace()));
+        if (!syncing && !syncQueued) {
+            syncQueued = true;
+            lane.execute(() -> {
+                syncQueued = false;
+                startSync();
+            });
+        }
+    }
+
+    private void startSync() {
+        if (syncing || (waiting.isEmpty() && !unsynced)) {
+            return;
+        }
+        syncing = true;
+        List<SyncWaiter> tasks = waiting;
+        waiting = new ArrayList<>();
+        List<Participant> replicas = dirty;
+        dirty = new ArrayList<>(replicas.size());
+        DotSet[] seenSets = new DotSet[replicas.size()];
+        Arrays.setAll(seenSets, i -> replicas.get(i).syncing());
+        unsynced = !dirty.isEmpty();
+        storage.sync(new StorageEngine.SyncCallback() {
+            @Override
+            public void onSuccess() {
+                lane.execute(() -> onSynced(replicas, seenSets, tasks));
+            }
+
+            @Override
+            public void onFailure(StorageException failure) {
+                lane.execute(() -> onFailure.accept(failure));
+            }
+        });
+    }
+
+    /** @param seenSets the seen-set that each of the replicas had when the sync began */
+    private void onSynced(List<Participant> replicas, DotSet[] seenSets, List<SyncWaiter> tasks) {
+        syncing = false;
+        for (int i = 0; i < seenSets.length; i++) {
+            replicas.get(i).markDurable(seenSets[i]);
+        }
+        tasks.forEach(waiter -> waiter.trace.run(waiter.task));
+        if (!waiting.isEmpty()) {
+            startSync();
+        } else if (unsynced && !scheduled) {
+            scheduleSync();
+        }
+    }
+}

@@ -1,0 +1,328 @@
+package io.whorl.core.membership.liveness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.core.membership.liveness.SickPeer.Symptom;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.Lane;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class PeerMonitorTest implements PeerMonitor.PeerProber {
+
+    private static final long MILLI = 1_000_000;
+    private static final NodeId A = new NodeId(1);
+    private static final NodeId B = new NodeId(2);
+
+    private final SteppedLane lane = new SteppedLane();
+    private final PeerMonitor monitor = new PeerMonitor(lane, this);
+    private final Map<NodeId, Long> latencies = new TreeMap<>(Map.of(A, MILLI, B, MILLI));
+    private long pausedUntil;
+    private long distanceOfA;
+    private long lastNumber;
+    private int probes;
+
+    /** Runs timers in the order of their times. Setting {@code now} imitates a pause of the process. */
+    private static final class SteppedLane implements Lane {
+        private final TreeMap<Long, List<Runnable>> timers = new TreeMap<>();
+        private long now;
+
+        void run(long nanos) {
+            long end = now + nanos;
+            while (!timers.isEmpty() && timers.firstKey() <= end) {
+                now = Math.max(now, timers.firstKey());
+                timers.pollFirstEntry().getValue().forEach(Runnable::run);
+            }
+            now = end;
+        }
+
+        @Override
+        public Timer schedule(long delayNanos, Runnable task) {
+            List<Runnable> due = timers.computeIfAbsent(now + delayNanos, time -> new ArrayList<>());
+            due.add(task);
+            return () -> due.remove(task);
+        }
+
+        @Override
+        public boolean offer(Runnable task) {
+            execute(task);
+            return true;
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            schedule(0, task);
+        }
+
+        @Override
+        public boolean isCurrent() {
+            return true;
+        }
+
+        @Override
+        public long nanoTime() {
+            return now;
+        }
+
+        @Override
+        public long wallMillis() {
+            return now / MILLI;
+        }
+    }
+
+    @Override
+    public long nextRequestNumber() {
+        return ++lastNumber;
+    }
+
+    @Override
+    public boolean sendProbe(NodeId peer, long number, int partition) {
+        probes++;
+        respond(peer, number);
+        return true;
+    }
+
+    @Override
+    public long distanceNanos(NodeId peer) {
+        return peer.equals(A) ? distanceOfA : 0;
+    }
+
+    @Override
+    public boolean isSuspected(NodeId peer) {
+        return false;
+    }
+
+    private void respond(NodeId peer, long number) {
+        lane.schedule(latencies.get(peer) + (peer.equals(A) ? Math.max(0, pausedUntil - lane.now) : 0), () -> {
+            monitor.onResponse(peer, number, lane.now);
+            monitor.onActivity(peer);
+        });
+    }
+
+    /** Sends each peer a request every 5 ms. */
+    private void load(long millis) {
+        for (long elapsed = 0; elapsed < millis; elapsed += 5) {
+            for (NodeId peer : latencies.keySet()) {
+                monitor.onRequest(peer, nextRequestNumber(), 0, true);
+                respond(peer, lastNumber);
+            }
+            lane.run(5 * MILLI);
+        }
+    }
+
+    private void pauseA(long millis) {
+        pausedUntil = lane.now + millis * MILLI;
+    }
+
+    private List<NodeId> order() {
+        List<NodeId> nodes = new ArrayList<>(List.of(A, B));
+        monitor.sort(nodes, 2, 0);
+        return nodes;
+    }
+
+    private long avoidedPartitions() {
+        return IntStream.range(0, 8)
+                .filter(partition -> monitor.isAvoided(A, partition))
+                .count();
+    }
+
+    @BeforeEach
+    void connect() {
+        latencies.keySet().forEach(monitor::onConnected);
+        load(200);
+    }
+
+    @Test
+    void healthy_peers_are_not_probed_and_an_idle_monitor_has_no_timer() {
+        lane.run(100 * MILLI);
+
+        assertThat(probes).isZero();
+        assertThat(order()).containsExactly(A, B);
+        assertThat(lane.timers).isEmpty();
+    }
+
+    @Test
+    void a_frozen_peer_is_avoided_at_once_and_passed_over_later() {
+        pauseA(10_000);
+        load(50);
+        assertThat(order()).containsExactly(B, A);
+
+        load(650);
+        assertThat(monitor.isStalling(A)).isFalse();
+        load(100);
+        assertThat(monitor.sickPeers()).extracting(SickPeer::symptom).containsExactly(Symptom.SILENT);
+    }
+
+    @Test
+    void a_request_that_is_lost_or_slow_by_itself_costs_one_probe() {
+        monitor.onRequest(A, nextRequestNumber(), 0, false);
+        load(70);
+
+        assertThat(probes).isOne();
+        assertThat(avoidedPartitions()).isZero();
+    }
+
+    @Test
+    void a_peer_that_is_always_slow_stays_last_and_is_not_passed_over() {
+        latencies.put(A, 300 * MILLI);
+        for (int i = 0; i < 200; i++) {
+            load(50);
+            assertThat(order()).containsExactly(B, A);
+            assertThat(monitor.isStalling(A)).isFalse();
+        }
+        assertThat(monitor.sickPeers()).extracting(SickPeer::symptom).containsExactly(Symptom.SLOW);
+        assertThat(monitor.isSlow(A)).isTrue();
+    }
+
+    @Test
+    void a_slow_peer_is_not_silent_once_it_answers_again_after_a_long_pause() {
+        latencies.put(A, 300 * MILLI);
+        load(3_000);
+        pauseA(3_500);
+        load(3_700);
+        assertThat(monitor.isSilent(A)).isTrue();
+
+        load(110);
+        for (int i = 0; i < 300; i++) {
+            assertThat(monitor.isSilent(A)).isFalse();
+            load(10);
+        }
+        assertThat(monitor.isSlow(A)).isTrue();
+    }
+
+    @Test
+    void a_peer_that_connects_under_load_is_avoided_until_it_keeps_up() {
+        load(1_000);
+        monitor.onConnected(A);
+        for (int i = 0; i < 6; i++) {
+            assertThat(order()).containsExactly(B, A);
+            monitor.onRequest(A, nextRequestNumber(), 0, true);
+            load(500);
+        }
+        assertThat(monitor.sickPeers()).isEmpty();
+
+        load(1_200);
+        assertThat(avoidedPartitions()).isZero();
+    }
+
+    @Test
+    void a_shorter_delay_does_not_erase_a_stall() {
+        pauseA(1_000);
+        load(2_500);
+        pauseA(500);
+        load(600);
+
+        assertThat(monitor.isStalling(A)).isTrue();
+        load(2_500);
+        assertThat(monitor.isStalling(A)).isFalse();
+        assertThat(order()).containsExactly(B, A);
+    }
+
+    @Test
+    void a_stall_counts_during_a_longer_setback() {
+        Setback slow = Setback.after(null, true, 600 * MILLI, false, 0);
+        slow = Setback.after(slow, true, 600 * MILLI, false, 0);
+
+        Setback stalled = Setback.after(slow, false, 800 * MILLI, true, 800 * MILLI);
+
+        assertThat(stalled.hasStalled(900 * MILLI)).isTrue();
+        assertThat(stalled.endsAt()).isEqualTo(slow.endsAt());
+    }
+
+    @Test
+    void a_distant_peer_is_not_sick() {
+        distanceOfA = 300 * MILLI;
+        latencies.put(A, distanceOfA);
+        load(5_000);
+
+        assertThat(probes).isZero();
+        assertThat(avoidedPartitions()).isZero();
+    }
+
+    @Test
+    void no_peer_is_sick_if_all_are_equally_slow() {
+        latencies.replaceAll((peer, nanos) -> 300 * MILLI);
+        load(10_000);
+
+        assertThat(monitor.sickPeers()).isEmpty();
+        assertThat(avoidedPartitions()).isZero();
+    }
+
+    @Test
+    void a_pause_of_this_process_counts_against_no_peer() {
+        pauseA(5_005);
+        load(5);
+        lane.now += 5_000 * MILLI;
+        lane.run(0);
+        assertThat(monitor.isSilent(A)).isFalse();
+
+        load(10);
+        assertThat(avoidedPartitions()).isZero();
+    }
+
+    @Test
+    void a_recovered_peer_gets_its_partitions_back_gradually() {
+        pauseA(1_000);
+        load(4_000);
+        assertThat(avoidedPartitions()).isEqualTo(8);
+        load(1_800);
+        assertThat(avoidedPartitions()).isBetween(2L, 6L);
+        load(1_500);
+        assertThat(avoidedPartitions()).isZero();
+    }
+
+    @Test
+    void a_peer_that_relapses_is_avoided_for_longer() {
+        pauseA(1_000);
+        load(2_000);
+        pauseA(1_000);
+        load(7_760);
+        assertThat(monitor.sickPeers()).extracting(SickPeer::symptom).containsExactly(Symptom.PAUSED);
+    }
+
+    @Test
+    void a_peer_is_presumed_down_only_when_its_silence_outlasts_a_pause() {
+        for (int pause = 0; pause < 3; pause++) {
+            pauseA(2_000);
+            load(1_990);
+            assertThat(monitor.isSilent(A)).isTrue();
+            assertThat(monitor.isPresumedDown(A)).isFalse();
+            load(500);
+        }
+
+        pauseA(10_000);
+        load(2_500);
+
+        assertThat(monitor.isPresumedDown(A)).isTrue();
+    }
+
+    @Test
+    void a_peer_that_sends_but_answers_nothing_is_silent_only_after_seconds() {
+        pauseA(10_000);
+        for (int millis = 100; millis <= 3_500; millis += 100) {
+            load(100);
+            monitor.onActivity(A);
+            assertThat(monitor.isSilent(A)).isEqualTo(millis > 3_000);
+        }
+    }
+
+    @Test
+    void hedges_are_a_small_share_of_the_requests_and_leave_a_reserve_for_an_overdue_peer() {
+        assertThat(spendAllHedges()).isEqualTo(HedgeBudget.MAX_SAVED_HEDGES / 2);
+        load(5 * HedgeBudget.REQUESTS_PER_HEDGE);
+        assertThat(spendAllHedges()).isEqualTo(2);
+
+        pauseA(10_000);
+        load(50);
+        assertThat(spendAllHedges()).isEqualTo(HedgeBudget.MAX_SAVED_HEDGES / 2);
+    }
+
+    private long spendAllHedges() {
+        return IntStream.range(0, 1_000).filter(attempt -> monitor.tryHedge(A)).count();
+    }
+}

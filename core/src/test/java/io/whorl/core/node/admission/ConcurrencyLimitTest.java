@@ -1,0 +1,125 @@
+package io.whorl.core.node.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.core.config.AdmissionLimits;
+import org.junit.jupiter.api.Test;
+
+class ConcurrencyLimitTest {
+    private static final long MILLISECOND = 1_000_000L;
+    private static final AdmissionLimits LIMITS =
+            new AdmissionLimits(16, 1_024, 4_096, 1 << 20, 0, 100 * MILLISECOND, 100 * MILLISECOND);
+
+    private final ConcurrencyLimit limit = ConcurrencyLimit.ofSender(LIMITS, 0);
+    private long now;
+
+    @Test
+    void the_first_responses_to_a_burst_do_not_become_the_baseline() {
+        now = 100 * MILLISECOND;
+        limit.recordSuccess(now - MILLISECOND, now);
+        limit.recordAdmission(256);
+        now += 100 * MILLISECOND;
+        limit.recordSuccess(now - 90 * MILLISECOND, now);
+
+        saturate(20, MILLISECOND, MILLISECOND);
+
+        assertThat(limit.requests())
+                .as("what completes within the target of 100 ms")
+                .isLessThan(125);
+    }
+
+    /** Keeps the limit reached for some seconds, on a path with a round trip time and a service time. */
+    private void saturate(int seconds, long roundTripNanos, long serviceNanos) {
+        for (long end = now + 1_000 * MILLISECOND * seconds; now < end; ) {
+            long latency = Math.max(roundTripNanos, limit.requests() * serviceNanos);
+            now += latency / limit.requests();
+            limit.recordLimitReached();
+            limit.recordSuccess(now - latency, now);
+        }
+    }
+
+    private void sendOneAtATime(int requests, long latency) {
+        for (int i = 0; i < requests; i++) {
+            now += latency;
+            limit.recordSuccess(now - latency, now);
+        }
+    }
+
+    @Test
+    void a_sender_keeps_in_flight_what_completes_within_the_target_latency() {
+        sendOneAtATime(200, MILLISECOND);
+        saturate(10, MILLISECOND, MILLISECOND / 2);
+        assertThat(limit.requests()).isBetween(150, 230);
+    }
+
+    @Test
+    void a_long_path_does_not_lower_the_limit() {
+        sendOneAtATime(3, 300 * MILLISECOND);
+        saturate(3, 300 * MILLISECOND, 1_000);
+        assertThat(limit.requests()).isGreaterThan(LIMITS.initialRequests());
+    }
+
+    @Test
+    void an_overloaded_lane_leaves_room_for_a_queue_beyond_its_round_trips() {
+        ConcurrencyLimit lane = ConcurrencyLimit.ofLane(LIMITS, 0);
+        long roundTrip = 60 * MILLISECOND;
+        long wait = 20 * MILLISECOND;
+        for (int i = 0; i < 5; i++) {
+            now += roundTrip;
+            lane.recordSuccess(now - roundTrip, now);
+        }
+        lane.setOverloaded(true, now);
+        for (int i = 0; i < 10_000; i++) {
+            now += (roundTrip + wait) / lane.requests();
+            lane.recordLimitReached();
+            lane.recordStart(wait);
+            lane.recordSuccess(now - roundTrip - wait, now);
+        }
+        assertThat(lane.requests()).isGreaterThanOrEqualTo(LIMITS.initialRequests());
+    }
+
+    @Test
+    void the_limit_recovers_after_the_path_has_become_longer() {
+        sendOneAtATime(200, MILLISECOND);
+        saturate(40, 300 * MILLISECOND, 1_000);
+        assertThat(limit.requests()).isGreaterThan(LIMITS.initialRequests());
+    }
+
+    @Test
+    void idle_times_between_bursts_do_not_raise_the_baseline() {
+        sendOneAtATime(200, MILLISECOND);
+        for (int burst = 0; burst < 10; burst++) {
+            saturate(2, MILLISECOND, MILLISECOND / 2);
+            now += 60_000 * MILLISECOND;
+        }
+        assertThat(limit.requests()).isLessThan(230);
+    }
+
+    @Test
+    void an_overloaded_lane_keeps_its_target_although_the_overload_has_inflated_its_baseline() {
+        ConcurrencyLimit lane = ConcurrencyLimit.ofLane(LIMITS, 0);
+        long inflated = 300 * MILLISECOND;
+        now += inflated;
+        lane.recordSuccess(now - inflated, now);
+        lane.setOverloaded(true, now);
+
+        for (int i = 0; i < 10_000; i++) {
+            long latency = lane.requests() * MILLISECOND;
+            now += MILLISECOND;
+            lane.recordLimitReached();
+            lane.recordStart(latency - MILLISECOND);
+            lane.recordSuccess(now - latency, now);
+        }
+
+        assertThat(lane.requests())
+                .as("what completes within the target of 100 ms")
+                .isLessThan(125);
+    }
+
+    @Test
+    void rejections_by_the_receiver_halve_the_limit_once_per_interval() {
+        limit.recordRejection(100 * MILLISECOND);
+        limit.recordRejection(101 * MILLISECOND);
+        assertThat(limit.requests()).isEqualTo(LIMITS.initialRequests() / 2);
+    }
+}

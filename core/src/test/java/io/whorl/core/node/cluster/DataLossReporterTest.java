@@ -1,0 +1,84 @@
+package io.whorl.core.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.api.DataLoss;
+import io.whorl.api.NodeEvent;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.testing.TestWorld;
+import io.whorl.core.testing.WorldNode;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.Test;
+
+/** Tests that every member reports a loss until it is accepted, whichever epochs and messages the member has missed. */
+class DataLossReporterTest {
+    private final TestWorld world = new TestWorld(4);
+    private final List<WorldNode> nodes = world.cluster(5);
+    private final WorldNode witness = nodes.get(0);
+    private final WorldNode absent = nodes.get(3);
+    private final BucketDefinition bucket =
+            witness.bucket("b", BucketOptions.builder().replicas(1).build());
+
+    @Test
+    void a_member_that_joins_after_the_rebuild_reports_the_loss() {
+        loseMember(nodes.get(4));
+        WorldNode joiner = world.node(5).contacts(witness);
+        start(joiner);
+        assertThat(losses(joiner)).hasSize(1).isEqualTo(losses(witness));
+        assertThat(joiner.events)
+                .filteredOn(NodeEvent.DataLost.class::isInstance)
+                .hasSize(1);
+    }
+
+    @Test
+    void a_member_that_missed_the_acceptance_learns_of_it_and_does_not_revive_the_loss() {
+        loseMember(nodes.get(4));
+        absent.kill();
+        accept();
+        start(absent);
+        assertThat(nodes.subList(0, 4))
+                .allSatisfy(node -> assertThat(losses(node)).isEmpty());
+        assertThat(witness.events)
+                .filteredOn(NodeEvent.DataLost.class::isInstance)
+                .hasSize(1);
+    }
+
+    @Test
+    void a_later_loss_is_reported_although_an_earlier_one_was_accepted() {
+        loseMember(nodes.get(4));
+        accept();
+        loseMember(absent);
+        assertThat(nodes.subList(0, 3))
+                .allSatisfy(node -> assertThat(losses(node))
+                        .singleElement()
+                        .satisfies(loss -> assertThat(loss.holders())
+                                .containsExactly(absent.id().toString())));
+    }
+
+    /** Removes a member, and waits until the cluster state shows no trace of the loss. */
+    private void loseMember(WorldNode lost) {
+        world.run(1_000);
+        lost.kill();
+        witness.change(new ClusterChange.Remove(lost.id()));
+        world.until(() -> witness.node.state().orElseThrow().member(lost.id()).isEmpty());
+        world.run(5_000);
+    }
+
+    private void accept() {
+        witness.node.changeSubmitter().acceptLoss(bucket, OptionalInt.empty(), accepted -> {});
+        world.run(1_000);
+    }
+
+    private void start(WorldNode node) {
+        node.start();
+        world.until(() -> node.ready);
+        world.run(3_000);
+    }
+
+    private static List<DataLoss> losses(WorldNode node) {
+        return node.node.monitor().dataLosses();
+    }
+}
