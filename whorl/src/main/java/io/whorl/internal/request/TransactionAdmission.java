@@ -17,10 +17,7 @@ public final class TransactionAdmission {
     private static final int INITIAL_LIMIT = 16;
 
     /** A distant cluster needs more transactions in flight: a burst begins with one more for each such time of a commit. */
-    private static final long NANOS_PER_INITIAL_TRANSACTION = 2_000_000L;
-
-    /** A long commit may also be due to a cold or slow cluster, which more transactions would overload. */
-    private static final int MAX_EXTRA_INITIAL_TRANSACTIONS = 100;
+    private static final long NANOS_PER_INITIAL_TRANSACTION = 20_000_000L;
 
     /** A commit should take at most this long. Longer queues gain no throughput, and make writers repeat their requests. */
     private static final long MAX_TARGET_NANOS = 250_000_000L;
@@ -203,8 +200,7 @@ public final class TransactionAdmission {
     }
 
     private int burstLimit() {
-        return INITIAL_LIMIT
-                + (int) Math.min(MAX_EXTRA_INITIAL_TRANSACTIONS, unloadedNanos / NANOS_PER_INITIAL_TRANSACTION);
+        return INITIAL_LIMIT + (int) (unloadedNanos / NANOS_PER_INITIAL_TRANSACTION);
     }
 
     private long targetNanos(long timeoutNanos) {

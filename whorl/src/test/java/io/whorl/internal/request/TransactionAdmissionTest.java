@@ -76,16 +76,4 @@ class TransactionAdmissionTest {
         assertThat(admission.admit(SECOND)).isFalse();
         assertThat(admission.admit(2 * SECOND)).isTrue();
     }
-
-    @Test
-    void a_burst_on_a_distant_cluster_begins_with_a_hundred_more_transactions() {
-        for (int i = 0; i < 4; i++) {
-            admission.onUnloadedRead(SECOND / 14);
-        }
-
-        for (int i = 0; i < 100; i++) {
-            assertThat(admission.admit(0)).isTrue();
-        }
-        assertThat(admission.admit(0)).isFalse();
-    }
 }

@@ -77,8 +77,7 @@ final class LedgerAdoption {
             Optional<String> after = next;
             CopyPage page = session.retry(() -> pages.apply(after));
             for (List<KeyCopy> rest = page.copies(); !rest.isEmpty(); ) {
-                List<KeyCopy> group =
-                        MirroredBucket.firstGroup(rest, MirroredBucket.MIN_GROUP_KEYS, KeyCopy::heapBytes);
+                List<KeyCopy> group = MirroredBucket.firstGroup(rest, MirroredBucket.MAX_IN_FLIGHT, KeyCopy::heapBytes);
                 rest = rest.subList(group.size(), rest.size());
                 session.retry(() -> {
                     action.accept(group);

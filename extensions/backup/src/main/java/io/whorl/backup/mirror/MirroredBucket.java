@@ -39,11 +39,8 @@ import java.util.function.ToLongFunction;
  * @param <V> what the bucket's handle returns for a key
  */
 abstract sealed class MirroredBucket<V> permits MirroredValues, MirroredCounters {
-    /** This many keys at once overload neither a small cluster nor a narrow link. */
-    static final int MIN_GROUP_KEYS = 256;
-
-    /** Hides the round trips to another region, where a {@link TransferWaves} has found room for that. */
-    static final int MAX_IN_FLIGHT = 1_000;
+    /** Hides the round trip to another region, without overloading a small cluster. */
+    static final int MAX_IN_FLIGHT = 256;
 
     /** Bounds the values that are read at once from either side. */
     static final long MAX_GROUP_BYTES = 4 << 20;

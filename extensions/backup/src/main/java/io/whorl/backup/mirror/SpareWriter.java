@@ -44,9 +44,6 @@ final class SpareWriter {
     /** Covers a predecessor that was paused between steps 2 and 3. */
     private static final long MIN_STRAY_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
-    /** About what a request to the ledger and its response take. */
-    private static final int LEDGER_REQUEST_BYTES = 512;
-
     private final MirrorGuard guard;
     private final String name;
     private final MirroredBucket<?> spare;
@@ -95,8 +92,7 @@ final class SpareWriter {
         Deque<KeyCopy> remaining = new ArrayDeque<>(copies);
         while (!remaining.isEmpty()) {
             List<KeyCopy> wave = new ArrayList<>();
-            long maxKeys = maxWaveKeys();
-            while (!remaining.isEmpty() && wave.size() < maxKeys) {
+            while (!remaining.isEmpty() && wave.size() < MirroredBucket.MAX_IN_FLIGHT) {
                 wave.add(remaining.remove().liveAt(rules.sourceMillis()));
             }
             List<InspectedKey> due = new ArrayList<>();
@@ -119,12 +115,6 @@ final class SpareWriter {
             remaining.addAll(writeInspected(due, rules));
         }
         return kept;
-    }
-
-    /** A wave takes five round trips whatever its size, so it has as many keys as the link has room for their entries. */
-    private long maxWaveKeys() {
-        long fitting = writes.freeBytes() / LEDGER_REQUEST_BYTES;
-        return Math.max(MirroredBucket.MIN_GROUP_KEYS, Math.min(MirroredBucket.MAX_IN_FLIGHT, fitting));
     }
 
     /** A listing delivers such keys again. Writing one could only race with an application's change. */

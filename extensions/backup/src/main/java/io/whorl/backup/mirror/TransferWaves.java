@@ -63,8 +63,7 @@ final class TransferWaves {
         return copies.stream().mapToLong(KeyCopy::heapBytes).sum();
     }
 
-    /** Returns the size of the next wave. */
-    long freeBytes() {
+    private long freeBytes() {
         window.restartIfIdle(platform.nanoTime());
         return Math.min(window.freeBytes(), MirroredBucket.MAX_GROUP_BYTES);
     }
