@@ -76,7 +76,8 @@ public final class TransferWindow {
 
     /**
      * Creates a window for a transfer that has only this one. It takes no turns, and allows for jitter. The many windows of a
-     * node cannot do that, because they would take each other's queues for jitter.
+     * node cannot do that, because they would take each other's queues for jitter. Several followers or mirrors on one
+     * link may do so too, but only up to {@link #MAX_JITTER_NANOS}.
      */
     public TransferWindow(int minBytes) {
         this(minBytes, new LargeRecordTurn(), LARGE_RECORD_BYTES, MAX_JITTER_NANOS);
@@ -169,6 +170,7 @@ public final class TransferWindow {
 
     /** Counts a request as in flight, with the bytes that it is expected to transfer. */
     public WindowShare reserve(long bytes, long now) {
+        isAwaitingTurn = false;
         inFlight += bytes;
         return new WindowShare(bytes, now, delivered);
     }

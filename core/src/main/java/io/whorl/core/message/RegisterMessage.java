@@ -55,7 +55,6 @@ public sealed interface RegisterMessage extends Message {
             RegisterReplicaAction task,
             byte[] key,
             RegisterRecord record,
-
             boolean newChange)
             implements RegisterMessage {
 

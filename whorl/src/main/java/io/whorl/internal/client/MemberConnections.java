@@ -562,7 +562,7 @@ public final class MemberConnections implements Transport.Sink {
         Long number = response.request();
         OutgoingCall<?> outgoing = inFlight.get(number);
         if (outgoing != null) {
-            // Replica reads do not count, because a member also answers those while its lanes hang.
+            // Unlike a replica read, this response has passed through a lane.
             monitor.onActivity(from);
             outgoing.onResponse(from, response.body());
             return;

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * A FIFO queue of callers' requests that wait for admission. A blocking request is always queued, until its deadline,
+ * The queue of callers' requests that wait for admission. A blocking request is always queued, until its deadline,
  * because there cannot be more such requests than threads. Asynchronous requests are bounded by a configured count and
  * by the same byte limit as the requests in flight; otherwise an application that ignores its futures would fill the
  * heap.
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  * flight, and rejects those that have waited for longer than the target latency.
  *
  * <p>A burst can take longer than a timeout. A blocking request that has waited for a quarter of its time therefore passes
- * the asynchronous ones.
+ * the asynchronous ones. The two kinds then take turns, so that neither starves.
  *
  * <p>A request whose remaining time is shorter than the current mean latency is not started, because it would complete
  * too late and delay other requests. It fails at its deadline. An overloaded node thus keeps its full throughput.
@@ -57,6 +57,9 @@ public final class AdmissionQueue {
     private final AtomicLong asyncBytes = new AtomicLong();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private volatile boolean shedding;
+
+    /** Whether the latest admitted request was a blocking one. Used only on the lane. */
+    private boolean wasLastBlocking;
 
     /** The failure of the requests that are shed. It is created once per period, so that a rejection costs little. */
     private volatile Failure shedFailure;
@@ -164,6 +167,7 @@ public final class AdmissionQueue {
                 shed(next);
             } else if (admission.tryAcquire(next.size())) {
                 remove(next);
+                wasLastBlocking = next.caller().isAwaited();
                 next.task().run();
             } else {
                 break;
@@ -189,7 +193,7 @@ public final class AdmissionQueue {
             return blocking == null ? async : blocking;
         }
         long timeoutNanos = blocking.task().deadline() - blocking.queuedAt();
-        boolean overtakes = now - blocking.queuedAt() >= timeoutNanos / OVERTAKING_DIVISOR;
+        boolean overtakes = !wasLastBlocking && now - blocking.queuedAt() >= timeoutNanos / OVERTAKING_DIVISOR;
         return overtakes || blocking.queuedAt() - async.queuedAt() < 0 ? blocking : async;
     }
 

@@ -9,6 +9,8 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.Failure.OverloadFailure;
 import io.whorl.core.message.value.Mutation;
@@ -250,5 +252,42 @@ class AdmissionControllerTest {
             world.run(1);
         }
         assertThat(snapshot().limit()).isGreaterThanOrEqualTo(INITIAL_LIMIT);
+    }
+
+    @Test
+    void a_long_queue_of_blocking_calls_does_not_starve_an_asynchronous_one() {
+        maxQueued = 100;
+        start();
+        // One write fits at a time and takes 100 ms, so each caller waits for more than a quarter of its timeout.
+        world.delays = message -> 50 * TestWorld.MILLISECOND;
+        for (int caller = 0; caller < WorldNode.TIMEOUT / (300 * TestWorld.MILLISECOND); caller++) {
+            keepCalling(caller);
+        }
+        world.run(5_000);
+
+        RecordingCallback<WriteResult> async = write(-1, BYTES);
+        world.until(async::isDone);
+
+        assertThat(async.failure).isNull();
+    }
+
+    private void keepCalling(int caller) {
+        WriteRequest request = new WriteRequest(WorldNode.bytes("key " + caller), Mutation.put(new byte[BYTES], 0));
+        nodes.get(0).node.submit(bucket, request, CoordinatorOptions.of(0, WorldNode.TIMEOUT), new Callback<>() {
+            @Override
+            public void onSuccess(WriteResult result) {
+                keepCalling(caller);
+            }
+
+            @Override
+            public void onFailure(Failure failure) {
+                keepCalling(caller);
+            }
+
+            @Override
+            public boolean isAwaited() {
+                return true;
+            }
+        });
     }
 }
