@@ -40,6 +40,8 @@ enum BenchmarkSuite {
 
     /** Also in {@code peers}. Five JVMs share the cores, which their optimizing compilers would occupy. */
     SICK("io.whorl.benchmarks.peers.ycsb.SickSuite", "-Xmx1g", "-XX:TieredStopAtLevel=1"),
+    /** Also in {@code peers}. */
+    DEPLOY("io.whorl.benchmarks.peers.DeploySuite"),
     /** The options are a comma-separated list of dimensions, and {@code quick} to skip the large sizes. */
     GROWTH(GrowthBenchmark.class),
     OVERLOAD(OverloadBenchmark.class, "-Xms1g", "-Xmx1g"),
@@ -97,7 +99,7 @@ enum BenchmarkSuite {
 
     /** Returns true if the suite needs the libraries of the other stores on its class path. */
     boolean needsPeers() {
-        return this == QUICK || this == YCSB || this == LIGHT || this == SICK;
+        return this == QUICK || this == YCSB || this == LIGHT || this == SICK || this == DEPLOY;
     }
 
     /**

@@ -21,7 +21,12 @@ class BenchmarkSuiteTest {
     void only_the_comparisons_need_the_other_stores() {
         assertThat(BenchmarkSuite.values())
                 .filteredOn(BenchmarkSuite::needsPeers)
-                .containsExactly(BenchmarkSuite.QUICK, BenchmarkSuite.YCSB, BenchmarkSuite.LIGHT, BenchmarkSuite.SICK);
+                .containsExactly(
+                        BenchmarkSuite.QUICK,
+                        BenchmarkSuite.YCSB,
+                        BenchmarkSuite.LIGHT,
+                        BenchmarkSuite.SICK,
+                        BenchmarkSuite.DEPLOY);
     }
 
     @Test

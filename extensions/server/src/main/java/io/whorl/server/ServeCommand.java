@@ -120,7 +120,7 @@ public final class ServeCommand extends PrintingCommand {
 
     private int exitCode(StopReason reason) {
         if (reason.kind() == StopReason.Kind.LEFT) {
-            remark("the node has left the cluster; its data directory cannot be used again");
+            remark("the node has left the cluster; its data directory cannot be used again, except with --ephemeral");
         } else if (reason.kind() != StopReason.Kind.CLOSED) {
             throw new CommandFailedException(ExitCodeHandler.NODE_FAILED, "the node has stopped: " + reason.message());
         }

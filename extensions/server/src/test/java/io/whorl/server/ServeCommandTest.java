@@ -111,4 +111,18 @@ class ServeCommandTest {
         assertThat(dev.terminate()).as(dev.errors()).isZero();
         assertThat(dev.errors()).isEmpty();
     }
+
+    @Test
+    @EnabledOnOs(
+            value = {OS.LINUX, OS.MAC},
+            disabledReason = "Windows has no SIGTERM")
+    void an_ephemeral_server_leaves_on_a_signal() throws Exception {
+        WhorlProcess old =
+                shell.start("serve", "--listen", "0", "--partitions", "4", "--ephemeral", "--leave-timeout", "3m");
+        shell.start("serve", "--listen", "0", "--ephemeral", "--contact-points", old.awaitReady())
+                .awaitReady();
+
+        assertThat(old.terminate()).as(old.errors()).isZero();
+        assertThat(old.errors()).contains("has left the cluster").doesNotContain("without --data");
+    }
 }

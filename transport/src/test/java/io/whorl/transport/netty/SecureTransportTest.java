@@ -27,6 +27,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the contract tests with TLS, and tests which peers TLS accepts. */
 @Tag("slow")
@@ -249,6 +251,23 @@ class SecureTransportTest extends TransportContract {
         try (RawPeer raw = new RawPeer(a.address())) {
             raw.send(new byte[] {22, 3, 1});
             assertThat(raw.readToEnd()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_node_that_has_bound_its_port_but_does_not_answer_yet_is_no_error(boolean usesTls) throws Exception {
+        TransportOptions options = options().withTimeouts(Duration.ofHours(1), Duration.ofMillis(100));
+        try (ServerSocket starting = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
+            next = Optional.of(settings(sharedPem)).filter(tls -> usesTls);
+            Transport transport = node(ANY, "cluster", 1, 11, options).transport();
+            transport.addPeer(new NodeId(2), new Address("127.0.0.1", starting.getLocalPort()));
+
+            try (Socket first = starting.accept();
+                    Socket second = starting.accept()) {
+                assertThat(second).isNotSameAs(first);
+                assertThat(counters(transport)).isEqualTo(new TransportCounters(0, 0, 0));
+            }
         }
     }
 }

@@ -47,7 +47,7 @@ final class EphemeralReadiness {
         poll(ready);
     }
 
-    /** Returns for how long the cluster state has not changed during the wait. Callable on any thread. */
+    /** Returns for how long the wait has made no progress. Callable on any thread. */
     long stalledNanos() {
         return check == null ? 0 : lane.nanoTime() - progressAt;
     }
@@ -62,7 +62,9 @@ final class EphemeralReadiness {
             return;
         }
         ClusterState state = node.state().orElseThrow();
-        if (state.epoch() != epoch) {
+        // With much data or little bandwidth, a single wave of moves can take longer than any timeout.
+        boolean isCopying = !state.layout().moves().isEmpty() && node.areAllMembersReachable(state);
+        if (state.epoch() != epoch || (isCopying && !node.hasRestarted())) {
             epoch = state.epoch();
             progressAt = lane.nanoTime();
         }

@@ -1,0 +1,115 @@
+package io.whorl.testkit.simulation.product.scenarios;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.core.config.Config;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.state.ClusterState;
+import io.whorl.internal.HostOptions;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.VirtualTime;
+import io.whorl.testkit.simulation.product.World;
+import io.whorl.testkit.simulation.world.SimulatedHost;
+import java.time.Duration;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests when ephemeral nodes wait, and what they never give up. */
+@Tag("slow")
+@Tag("background")
+class EphemeralSafeguardsTest {
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
+
+    private SimulatedCluster cluster;
+    private Orchestrator platform;
+
+    @Test
+    void a_start_outlasts_its_timeout_while_data_arrives_slowly() {
+        VirtualTime.run(world -> {
+            start(
+                    world,
+                    3,
+                    config -> config.with(NodeOptions.REPAIR_BYTES_PER_SECOND, 2_000L)
+                            .with(NodeOptions.REPAIR_BATCH_BYTES, 2_000));
+            Bucket<String, byte[]> carts = cluster.anyNode().bucket("carts", Codec.utf8(), Codec.bytes());
+            IntStream.range(0, 200).forEach(i -> carts.put("key-" + i, new byte[1_000]));
+            long startedAt = world.now();
+
+            cluster.node(platform.start().index()).awaitReady();
+
+            assertThat(world.now() - startedAt).isGreaterThan(2 * START_TIMEOUT.toNanos());
+        });
+    }
+
+    @Test
+    void a_crashed_member_with_a_last_copy_stays_and_fails_the_start_of_its_successor() {
+        VirtualTime.run(world -> {
+            start(world, 1, config -> config.with(NodeOptions.PARTITIONS, 8));
+            platform.kill(platform.oldest());
+            world.sleep(Duration.ofMinutes(2));
+
+            assertThatThrownBy(cluster.node(platform.start().index())::awaitReady)
+                    .hasMessageContainingAll("no progress", "remove it if it is permanently lost");
+
+            assertThat(state().removed())
+                    .doesNotContain(cluster.registry().all().get(0).id());
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void the_vote_of_a_closing_node_does_not_go_to_a_member_that_has_crashed(int crashed) {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config);
+            platform.kill(platform.instances().get(crashed));
+            world.sleep(Duration.ofMillis(200));
+
+            platform.terminate(platform.oldest(), Duration.ZERO);
+            platform.awaitTerminated();
+
+            assertThat(state().voters()).containsExactly(platform.oldest().id());
+        });
+    }
+
+    @Test
+    void a_crashed_member_gives_way_in_the_epoch_that_admits_its_successor() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config);
+            SimulatedHost crashed = platform.oldest();
+            platform.kill(crashed);
+            world.sleep(Duration.ofSeconds(3));
+            assertThat(state().removed()).isEmpty();
+
+            SimulatedHost successor = platform.start();
+            world.await(
+                    "the successor is admitted",
+                    () -> state().member(successor.id()).isPresent());
+
+            assertThat(state().removed()).containsExactly(crashed.id());
+        });
+    }
+
+    private void start(World world, int replicas, UnaryOperator<Config> change) throws InterruptedException {
+        cluster = world.cluster("simulated")
+                .options(config -> change.apply(config.with(NodeOptions.ZONE, "")
+                        .with(NodeOptions.EPHEMERAL, true)
+                        .with(HostOptions.START_TIMEOUT, START_TIMEOUT)))
+                .start();
+        platform = new Orchestrator(world, cluster);
+        cluster.anyNode()
+                .createBucket(
+                        "carts", BucketOptions.builder().replicas(replicas).build());
+    }
+
+    private ClusterState state() {
+        return cluster.registry().newestState().orElseThrow();
+    }
+}
