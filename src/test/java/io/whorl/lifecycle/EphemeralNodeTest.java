@@ -10,6 +10,7 @@ import io.whorl.WhorlBuilder;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.api.Registers;
 import io.whorl.internal.node.EmbeddedNode;
 import io.whorl.support.ReservedPorts;
 import io.whorl.support.Waits;
@@ -45,6 +46,7 @@ class EphemeralNodeTest {
     void a_node_hands_over_its_only_copies_and_joins_afresh_with_its_directory() {
         Whorl old = start(builder(0));
         fill(old, 1);
+        seats(old).putIfAbsent("a1", "alice");
         Whorl next = start(builder(1).contactPoints(old.address()));
 
         old.close();
@@ -79,14 +81,14 @@ class EphemeralNodeTest {
         Whorl first = start(builder(0));
         start(builder(1).contactPoints(first.address()));
         Whorl crashed = start(builder(2).contactPoints(first.address()));
-        fill(crashed, 3);
+        seats(crashed).putIfAbsent("a1", "alice");
         ((EmbeddedNode) crashed).crash(() -> {});
         await().ignoreExceptions().untilAsserted(() -> first.remove(crashed.nodeId()));
 
         Whorl again = start(builder(2));
 
         assertThat(again.nodeId()).isNotEqualTo(crashed.nodeId());
-        assertFilled(again);
+        assertThat(seats(again).get("a1")).isPresent();
         assertThat(again.status().purgeBlocked().orElseThrow()).contains("former-1");
     }
 
@@ -142,5 +144,9 @@ class EphemeralNodeTest {
 
     private static Bucket<String, String> carts(Whorl node) {
         return node.bucket("carts", Codec.utf8(), Codec.utf8());
+    }
+
+    private static Registers<String, String> seats(Whorl node) {
+        return node.registers("seats", Codec.utf8(), Codec.utf8());
     }
 }

@@ -16,7 +16,7 @@ enum ReplacementMarker {
      */
     NOT_ADMITTED("NOT-ADMITTED"),
 
-    /** The database of a former member has no records and no hints, so it is deleted once the node has joined again. */
+    /** The database of a former member has no records, registers or hints, so it is deleted once the node has joined again. */
     EMPTY("EMPTY");
 
     private final String file;

@@ -14,6 +14,7 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
+import io.whorl.core.store.StoredRegisters;
 import io.whorl.internal.HostOptions;
 import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DataDirectory;
@@ -132,7 +133,7 @@ public final class SelfReplacement {
     }
 
     private StorageEngine joinAfresh(StorageEngine engine, RejoinNote note) {
-        if (isEmpty(engine, Space.RECORDS) && isEmpty(engine, Space.HINTS)) {
+        if (StorageFailure.getUnlessCorrupt(() -> hasNoData(engine), damage -> false)) {
             ReplacementMarker.EMPTY.write(database);
         }
         note.write(database);
@@ -153,14 +154,13 @@ public final class SelfReplacement {
         return openReplacement(note);
     }
 
-    private static boolean isEmpty(StorageEngine engine, Space space) {
-        return StorageFailure.getUnlessCorrupt(
-                () -> {
-                    try (StorageEngine.Cursor entries = engine.scanOnce(space, new byte[0], null)) {
-                        return !entries.next();
-                    }
-                },
-                damage -> false);
+    private static boolean hasNoData(StorageEngine engine) {
+        try (StorageEngine.Cursor records = engine.scanOnce(Space.RECORDS, new byte[0], null);
+                StorageEngine.Cursor hints = engine.scanOnce(Space.HINTS, new byte[0], null)) {
+            return !records.next()
+                    && !hints.next()
+                    && StoredRegisters.all(engine).isEmpty();
+        }
     }
 
     /** A node with another address or cluster name would not take the member's place. Its directory may be a copy. */

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
  */
 public final class DeploymentScenario implements Scenario {
     private static final int STEPS = 3;
+    private static final Duration OUTAGE_PHASE = Duration.ofSeconds(90);
     private static final Duration AMPLE_TIME = Duration.ofMinutes(5);
     private static final Set<FaultClass> MILD_FAULTS =
             EnumSet.of(FaultClass.REPEAT, FaultClass.REORDER, FaultClass.DELAY, FaultClass.SLOW_DISK, FaultClass.CLOCK);
@@ -110,6 +111,10 @@ public final class DeploymentScenario implements Scenario {
         platform = new Orchestrator(world, cluster);
         DeploymentLoad load = startLoad();
         cluster.beginFaults();
+        if (faults.containsAll(OUTAGES)) {
+            // Outages that follow each other closely may hold a deployment up for as long as they last.
+            world.kernel().after(OUTAGE_PHASE.toNanos(), cluster::heal);
+        }
         for (DeploymentStep step : steps) {
             if (faults.isEmpty() && step.isOrderly()) {
                 load.forbidFailures();
