@@ -102,7 +102,7 @@ public final class SafeStopCheck {
             return Optional.of(reason);
         }
         for (Member member : state.members()) {
-            if (member.status() == Member.MembershipStatus.ACTIVE && !node.isReachable(member.id())) {
+            if (member.status() != Member.MembershipStatus.REMOVED && !node.isReachable(member.id())) {
                 return blockedBy(describeAbsence(member, state));
             }
         }

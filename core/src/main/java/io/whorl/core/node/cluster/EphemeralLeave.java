@@ -1,5 +1,6 @@
 package io.whorl.core.node.cluster;
 
+import io.whorl.core.membership.LastCopyCheck;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.node.runtime.ConnectionTable;
@@ -36,6 +37,9 @@ final class EphemeralLeave {
     /** The time after the timeout in which the node still passes its vote on, and aborts the moves that writes depend on. */
     private static final long WIND_DOWN_NANOS = 2_000_000_000L;
 
+    /** Longer than it takes to replace a broken connection. */
+    private static final long RECONNECT_NANOS = 5_000_000_000L;
+
     private enum LeavePhase {
         /** This incarnation has not asked to leave. */
         STAYING,
@@ -55,6 +59,7 @@ final class EphemeralLeave {
 
     private LeavePhase phase = LeavePhase.STAYING;
     private long deadline;
+    private long successorSeenAt;
     private Runnable done = () -> {};
 
     EphemeralLeave(NodeContext context, ConnectionTable connections, ClusterHost cluster) {
@@ -101,6 +106,7 @@ final class EphemeralLeave {
             end();
         } else {
             phase = LeavePhase.HANDING_OVER;
+            successorSeenAt = cluster.membership().now();
             deadline = cluster.membership().now() + timeoutNanos;
             poll();
         }
@@ -119,6 +125,9 @@ final class EphemeralLeave {
             return;
         }
         ClusterState state = context.newestState();
+        if (stayingMembers(state).stream().anyMatch(cluster.membership()::isConnected)) {
+            successorSeenAt = cluster.membership().now();
+        }
         if (isClusterClosing(state)) {
             LOG.info(
                     "Node {} closes without leaving, because no member stays to take over",
@@ -133,9 +142,10 @@ final class EphemeralLeave {
         List<ClusterChange> needed = neededChanges(state);
         if (overdueNanos >= WIND_DOWN_NANOS || (overdueNanos >= 0 && needed.isEmpty() && !cluster.isProposingMoves())) {
             LOG.warn(
-                    "Node {} closes before it has handed over all its data: {}. The other members will remove it and rebuild its replicas, unless it has a last copy",
+                    "Node {} closes before it has handed over all its data: {}. {}",
                     context.describe(context.id()),
-                    describeDelay(state));
+                    describeDelay(state),
+                    describeConsequence(state));
             end();
         } else {
             needed.forEach(this::propose);
@@ -143,9 +153,16 @@ final class EphemeralLeave {
         }
     }
 
-    /** A member that is merely disconnected may be back in a moment, so only goodbyes count. */
+    /**
+     * Members that are merely disconnected may come back. But if another one has closed, this node has probably missed their goodbyes.
+     */
     private boolean isClusterClosing(ClusterState state) {
-        return stayingMembers(state).isEmpty()
+        boolean isDeserted = cluster.membership().now() - successorSeenAt >= RECONNECT_NANOS
+                && state.members().stream()
+                        .anyMatch(member -> member.status() != Member.MembershipStatus.REMOVED
+                                && connections.hasClosed(member.id()));
+        return isDeserted
+                || stayingMembers(state).isEmpty()
                 || 2 * state.voters().stream().filter(connections::hasClosed).count()
                         >= state.voters().size();
     }
@@ -200,5 +217,16 @@ final class EphemeralLeave {
                 ? RebalanceProgress.slotsLeft(state)
                         + " slots are left to move; raise leaveTimeout and the platform's grace period"
                 : "there is no response from " + silent;
+    }
+
+    private String describeConsequence(ClusterState state) {
+        List<NodeId> staying = stayingMembers(state).stream()
+                .filter(cluster.membership()::isResponsive)
+                .toList();
+        if (LastCopyCheck.isRedundant(state, context.id(), staying::contains)) {
+            return "The other members will remove it and rebuild its replicas";
+        }
+        return "The members that stay may lack some of its writes, or a majority for registers"
+                + (cluster.membership().isPersistent() ? ": keep its data directory, and start it again" : "");
     }
 }

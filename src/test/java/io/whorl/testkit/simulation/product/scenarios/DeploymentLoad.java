@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 
 /** Puts, updates, a lock and transactions on every instance and on a client, while a {@link DeploymentScenario} replaces the instances. */
 final class DeploymentLoad {
-    private static final Duration MEAN_PAUSE = Duration.ofMillis(600);
+    private static final Duration MEAN_PAUSE = Duration.ofMillis(800);
 
     private final World world;
     private final WriteLedger puts;

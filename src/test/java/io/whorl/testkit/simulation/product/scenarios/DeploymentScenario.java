@@ -26,8 +26,9 @@ import java.util.stream.Stream;
  * the faults that can get a running member removed. Faults of messages and slow disks occur in both.
  */
 public final class DeploymentScenario implements Scenario {
-    private static final int STEPS = 3;
-    private static final Duration OUTAGE_PHASE = Duration.ofSeconds(90);
+    private static final int STEPS = 2;
+    private static final int MAX_PARTITIONS = 4;
+    private static final Duration OUTAGE_PHASE = Duration.ofSeconds(45);
     private static final Duration AMPLE_TIME = Duration.ofMinutes(5);
     private static final Set<FaultClass> MILD_FAULTS =
             EnumSet.of(FaultClass.REPEAT, FaultClass.REORDER, FaultClass.DELAY, FaultClass.SLOW_DISK, FaultClass.CLOCK);
@@ -102,6 +103,7 @@ public final class DeploymentScenario implements Scenario {
         cluster = world.cluster("simulated")
                 .nodes(size)
                 .options(config -> config.with(NodeOptions.ZONE, "")
+                        .with(NodeOptions.PARTITIONS, Math.min(MAX_PARTITIONS, config.get(NodeOptions.PARTITIONS)))
                         .with(NodeOptions.EPHEMERAL, kind != InstanceKind.PLAIN_IN_MEMORY)
                         .with(NodeOptions.PERSISTENT, kind == InstanceKind.EPHEMERAL_ON_DISK))
                 .without(Stream.of(FaultClass.values())

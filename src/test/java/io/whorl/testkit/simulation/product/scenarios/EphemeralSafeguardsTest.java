@@ -8,6 +8,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.MoveMessage;
 import io.whorl.core.state.ClusterState;
 import io.whorl.internal.HostOptions;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
@@ -15,6 +16,7 @@ import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -94,6 +96,26 @@ class EphemeralSafeguardsTest {
                     () -> state().member(successor.id()).isPresent());
 
             assertThat(state().removed()).containsExactly(crashed.id());
+        });
+    }
+
+    @Test
+    void nodes_that_all_close_at_once_end_although_one_misses_a_goodbye() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config);
+            List<SimulatedHost> hosts = platform.instances();
+            // Without moves, the first two are still leaving when the last one closes.
+            cluster.network()
+                    .holdMessages((sender, message) ->
+                            message instanceof MoveMessage ? Duration.ofHours(1).toNanos() : 0);
+            hosts.subList(0, 2).forEach(host -> platform.suspend(host, Duration.ofHours(1)));
+            world.sleep(Duration.ofSeconds(3));
+            cluster.network().cut(hosts.subList(2, 3), hosts.subList(0, 1));
+
+            platform.suspend(hosts.get(2), Duration.ofHours(1));
+
+            assertThat(world.holdsWithin(Duration.ofMinutes(1), () -> !platform.isTerminating()))
+                    .isTrue();
         });
     }
 
