@@ -105,7 +105,8 @@ final class TransportListener implements Transport.Sink {
                 false,
                 context.startPosition(),
                 context.deadlineClock().now(),
-                context.options().get(NodeOptions.EPHEMERAL));
+                context.options().get(NodeOptions.EPHEMERAL),
+                !context.options().get(NodeOptions.PERSISTENT));
     }
 
     @Override

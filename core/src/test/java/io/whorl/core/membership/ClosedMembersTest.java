@@ -6,6 +6,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ClusterMessage;
+import io.whorl.core.message.DataMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.state.ClusterState;
@@ -107,6 +108,17 @@ class ClosedMembersTest {
             join(newNode());
             assertServedByRunningNodes();
         }
+    }
+
+    @Test
+    void a_closed_member_gives_way_even_if_no_report_has_said_that_it_has_no_directory() {
+        world.loses = message -> message.is(DataMessage.class);
+        start(3);
+
+        close(running.get(0));
+        join(newNode());
+
+        assertServedByRunningNodes();
     }
 
     @Test

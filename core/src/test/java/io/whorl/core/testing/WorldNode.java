@@ -175,7 +175,8 @@ public final class WorldNode implements NodeListener {
                 hello.client(),
                 hello.position(),
                 sendsClock ? hello.clock() : 0,
-                hello.ephemeral());
+                hello.ephemeral(),
+                hello.inMemory());
     }
 
     public String waitingFor() {

@@ -54,7 +54,8 @@ public final class HandshakeCodec {
                 .setAnswersClients(!hello.client())
                 .setPosition(hello.position())
                 .setClock(hello.clock())
-                .setEphemeral(hello.ephemeral());
+                .setEphemeral(hello.ephemeral())
+                .setInMemory(hello.inMemory());
         hello.previousLineage().ifPresent(wire::setPreviousLine);
         return Wire.Handshake.newBuilder().setHello(wire).build().toByteArray();
     }
@@ -127,7 +128,8 @@ public final class HandshakeCodec {
                         wire.getClient(),
                         FieldCodec.nonNegative(wire.getPosition(), "a position"),
                         wire.getClock(),
-                        wire.getEphemeral()),
+                        wire.getEphemeral(),
+                        wire.getInMemory()),
                 List.copyOf(wire.getVersionsList()),
                 wire.getAnswersClients());
     }

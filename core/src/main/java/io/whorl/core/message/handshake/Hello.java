@@ -25,6 +25,7 @@ import java.util.Optional;
  *     incarnation started, or 0 if not reported
  * @param clock a reading of the sender's deadline clock; 0 from a client or an older release
  * @param ephemeral true if the sender will not come back once it has stopped
+ * @param inMemory true if the sender has no data directory; false from an older release
  */
 public record Hello(
         String clusterName,
@@ -40,7 +41,8 @@ public record Hello(
         boolean client,
         long position,
         long clock,
-        boolean ephemeral) {
+        boolean ephemeral,
+        boolean inMemory) {
 
     /** Creates the hello of a node. */
     public Hello(
@@ -68,6 +70,7 @@ public record Hello(
                 false,
                 0,
                 0,
+                false,
                 false);
     }
 
@@ -122,6 +125,7 @@ public record Hello(
                 true,
                 0,
                 0,
+                false,
                 false);
     }
 

@@ -41,6 +41,10 @@ public final class EphemeralRemoval {
     private final DowntimeTracker deaths;
 
     private final Map<NodeId, Long> lostSince = new TreeMap<>();
+
+    /** The members without a directory that had begun to close when a node joined. Its proposer may not have known that. */
+    private List<NodeId> superseded = List.of();
+
     private boolean isPolling;
     private boolean isProposing;
 
@@ -66,6 +70,18 @@ public final class EphemeralRemoval {
         }
     }
 
+    void beforeStateChange(ClusterState newer) {
+        ClusterState known = context.newestState();
+        if (known != null
+                && newer.members().stream()
+                        .anyMatch(member -> known.member(member.id()).isEmpty())) {
+            superseded = known.members().stream()
+                    .map(Member::id)
+                    .filter(membership.departures()::contains)
+                    .toList();
+        }
+    }
+
     /** See {@link Departures#absent}. */
     List<NodeId> absent() {
         return ephemeralMembers()
@@ -87,7 +103,9 @@ public final class EphemeralRemoval {
                 .flatMap(state -> state.members().stream())
                 .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
                 .map(Member::id)
-                .filter(member -> connections.isEphemeral(member) || (membership.isEphemeral() && hasLostData(member)));
+                .filter(member -> connections.isEphemeral(member)
+                        || superseded.contains(member)
+                        || (membership.isEphemeral() && hasLostData(member)));
     }
 
     private void poll() {

@@ -220,6 +220,9 @@ public final class MembershipHost implements MembershipContext {
 
     @Override
     public Optional<Boolean> isPersistent(NodeId member) {
+        if (connections.isInMemory(member)) {
+            return Optional.of(false);
+        }
         // A restart of this node forgets the members' reports, but not their storage positions.
         return cluster.dataReports()
                 .isPersistent(member)
@@ -284,6 +287,7 @@ public final class MembershipHost implements MembershipContext {
 
     @Override
     public void publish(ClusterState state) {
+        ephemeralRemoval.beforeStateChange(state);
         failureDetector.setMembers(state);
         cluster.publish(state);
         retirement.onStateChanged(state);

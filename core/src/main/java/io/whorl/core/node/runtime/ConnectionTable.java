@@ -174,6 +174,12 @@ public final class ConnectionTable {
         return handshake != null && handshake.ephemeral();
     }
 
+    /** Returns true if the node's latest handshake has said that it has no data directory. */
+    public boolean isInMemory(NodeId node) {
+        Hello handshake = handshakes.get(node);
+        return handshake != null && handshake.inMemory();
+    }
+
     /** Returns true if the node's latest incarnation has sent its goodbye and has disconnected. */
     public boolean hasClosed(NodeId node) {
         return hasSentGoodbye(node) && incarnation(node).isEmpty();

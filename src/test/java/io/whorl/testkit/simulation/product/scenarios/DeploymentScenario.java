@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 public final class DeploymentScenario implements Scenario {
     private static final int STEPS = 2;
     private static final int MAX_PARTITIONS = 4;
-    private static final Duration OUTAGE_PHASE = Duration.ofSeconds(45);
+    private static final Duration FAULT_PHASE = Duration.ofSeconds(40);
     private static final Duration AMPLE_TIME = Duration.ofMinutes(5);
     private static final Set<FaultClass> MILD_FAULTS =
             EnumSet.of(FaultClass.REPEAT, FaultClass.REORDER, FaultClass.DELAY, FaultClass.SLOW_DISK, FaultClass.CLOCK);
@@ -68,6 +68,7 @@ public final class DeploymentScenario implements Scenario {
     private SplitMixRandom random;
     private SimulatedCluster cluster;
     private Orchestrator platform;
+    private boolean haveFaultsEnded;
 
     @Override
     public void run(World world) throws InterruptedException {
@@ -113,10 +114,8 @@ public final class DeploymentScenario implements Scenario {
         platform = new Orchestrator(world, cluster);
         DeploymentLoad load = startLoad();
         cluster.beginFaults();
-        if (faults.containsAll(OUTAGES)) {
-            // Outages that follow each other closely may hold a deployment up for as long as they last.
-            world.kernel().after(OUTAGE_PHASE.toNanos(), cluster::heal);
-        }
+        // Faults that follow each other closely may hold a deployment up for as long as they last.
+        world.kernel().after(FAULT_PHASE.toNanos(), this::endFaults);
         for (DeploymentStep step : steps) {
             if (faults.isEmpty() && step.isOrderly()) {
                 load.forbidFailures();
@@ -132,10 +131,17 @@ public final class DeploymentScenario implements Scenario {
             platform.start();
         }
         load.stop();
-        cluster.heal();
+        endFaults();
         platform.awaitStable();
         cluster.settle();
         load.checkFinal(cluster.anyNode());
+    }
+
+    private void endFaults() {
+        if (!haveFaultsEnded) {
+            haveFaultsEnded = true;
+            cluster.heal();
+        }
     }
 
     private DeploymentLoad startLoad() {
@@ -216,6 +222,7 @@ public final class DeploymentScenario implements Scenario {
     }
 
     private void cutOff(SimulatedHost host) throws InterruptedException {
+        endFaults(); // Their end would restore the links.
         List<SimulatedHost> others =
                 cluster.registry().all().stream().filter(other -> other != host).toList();
         cluster.network().cut(List.of(host), others);

@@ -9,7 +9,7 @@ import io.whorl.api.Codec;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.MoveMessage;
-import io.whorl.core.state.ClusterState;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.HostOptions;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;

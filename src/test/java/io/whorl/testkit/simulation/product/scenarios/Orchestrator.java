@@ -61,6 +61,7 @@ final class Orchestrator {
         close(host, timeout, () -> {
             host.crash(false, random);
             terminating.remove(host);
+            host.takeOutOfService();
         });
     }
 
@@ -78,6 +79,8 @@ final class Orchestrator {
     }
 
     void restart(SimulatedHost host) {
+        host.putInService(host.options());
+        host.permitLeaving();
         instances.add(host);
         host.startIfDown();
     }
