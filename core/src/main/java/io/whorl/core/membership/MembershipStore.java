@@ -16,6 +16,8 @@ import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.ChecksumEnvelope;
 import io.whorl.core.version.MalformedBytesException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -35,6 +37,7 @@ import java.util.TreeMap;
  * agreement       this voter's promise and accepted value for the next epoch; see {@link AgreementStore}
  * told            for each member, ascending: i64 id, i64 incarnation, varint highest reported storage position;
  *                 see {@code RollbackGuard}
+ * transient       i64 for each other member that is known to be ephemeral
  * set-back        text: why another member rejected this storage; written by {@code RollbackGuard}
  * lost            data lost with removed members and not accepted yet; written by {@code DataLossStore}
  * m, partition    (a tag and an i32; written by {@code StoppedReads}) i64 the epoch in which the move began for which
@@ -54,6 +57,7 @@ public final class MembershipStore {
 
     private static final byte[] ROLLBACK_REASON = "set-back".getBytes(StandardCharsets.US_ASCII);
 
+    private static final byte[] EPHEMERAL_MEMBERS = "transient".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] REPORTED = "reported".getBytes(StandardCharsets.US_ASCII);
 
     private final StorageEngine storage;
@@ -216,6 +220,23 @@ public final class MembershipStore {
                 .forEach((member, reported) ->
                         out.i64(member.value()).i64(reported.incarnation()).varint(reported.position()));
         write(PEER_POSITIONS, out.toByteArray());
+    }
+
+    /** Returns the other members that were last known to be ephemeral. */
+    public List<NodeId> ephemeralMembers() {
+        List<NodeId> members = new ArrayList<>();
+        read(EPHEMERAL_MEMBERS).map(ByteReader::new).ifPresent(in -> {
+            while (in.remaining() > 0) {
+                members.add(new NodeId(in.i64()));
+            }
+        });
+        return members;
+    }
+
+    public void saveEphemeralMembers(List<NodeId> members) {
+        ByteWriter out = new ByteWriter();
+        members.forEach(member -> out.i64(member.value()));
+        write(EPHEMERAL_MEMBERS, out.toByteArray());
     }
 
     /** Returns why another member has rejected this storage as rolled back. Normally empty. */

@@ -240,7 +240,10 @@ final class TransportListener implements Transport.Sink {
         for (Shard shard : shards.all()) {
             shard.afterCommit(() -> shard.onConnected(peer, peerIncarnation));
         }
-        runOnClusterLane(() -> membershipHost.failureDetector().onConnected(peer, peerIncarnation));
+        runOnClusterLane(() -> {
+            membershipHost.failureDetector().onConnected(peer, peerIncarnation);
+            membershipHost.ephemeralRemoval().watch();
+        });
         if (!readiness.isAnnounced()) {
             runOnClusterLane(readiness::announceIfConnected);
         }

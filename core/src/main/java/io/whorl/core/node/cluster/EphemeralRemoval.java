@@ -1,6 +1,7 @@
 package io.whorl.core.node.cluster;
 
 import io.whorl.core.membership.LastCopyCheck;
+import io.whorl.core.membership.MembershipStore;
 import io.whorl.core.message.LivenessMessage.PeerStatus;
 import io.whorl.core.node.runtime.ConnectionTable;
 import io.whorl.core.node.runtime.LivenessTable;
@@ -10,6 +11,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.Departures;
 import io.whorl.core.ring.state.RebalanceProgress;
+import io.whorl.core.spi.StorageFailure;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -36,6 +38,7 @@ public final class EphemeralRemoval {
     private final ConnectionTable connections;
     private final LivenessTable liveness;
     private final AutomaticRemoval removal;
+    private final MembershipStore store;
 
     /** Finds the dead members, unless this node is in a minority or their whole zone is silent. */
     private final DowntimeTracker deaths;
@@ -44,6 +47,9 @@ public final class EphemeralRemoval {
 
     /** The members without a directory that had begun to close when a node joined. Its proposer may not have known that. */
     private List<NodeId> superseded = List.of();
+
+    /** The ephemeral members as they are stored, for those that do not connect after a restart of this node. */
+    private List<NodeId> remembered;
 
     private boolean isPolling;
     private boolean isProposing;
@@ -59,11 +65,14 @@ public final class EphemeralRemoval {
         this.connections = connections;
         this.liveness = liveness;
         this.removal = removal;
+        this.store = new MembershipStore(context.ports().storage());
+        this.remembered = store.ephemeralMembers();
         this.deaths = new DowntimeTracker(0, membership.bugs());
     }
 
-    /** Called when a node has disconnected, or the members have changed. */
+    /** Called when a node has connected or disconnected, or the members have changed. */
     public void watch() {
+        context.state().ifPresent(this::remember);
         if (!isPolling && !ephemeralMembers().allMatch(membership::isConnected)) {
             isPolling = true;
             membership.schedule(POLL_NANOS, this::poll);
@@ -103,9 +112,23 @@ public final class EphemeralRemoval {
                 .flatMap(state -> state.members().stream())
                 .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
                 .map(Member::id)
-                .filter(member -> connections.isEphemeral(member)
+                .filter(member -> isEphemeral(member)
                         || superseded.contains(member)
                         || (membership.isEphemeral() && hasLostData(member)));
+    }
+
+    private boolean isEphemeral(NodeId member) {
+        return connections.hasEverConnected(member) ? connections.isEphemeral(member) : remembered.contains(member);
+    }
+
+    private void remember(ClusterState state) {
+        List<NodeId> members = state.members().stream()
+                .map(Member::id)
+                .filter(this::isEphemeral)
+                .toList();
+        if (!members.equals(remembered) && StorageFailure.runUnlessFull(() -> store.saveEphemeralMembers(members))) {
+            remembered = members;
+        }
     }
 
     private void poll() {
@@ -129,7 +152,10 @@ public final class EphemeralRemoval {
         if (hasLostData(member) || membership.now() - lostSince.get(member) >= MAX_DOWNTIME_NANOS) {
             return removal.mayRemove(state, member, "is ephemeral and has been gone for a minute");
         }
-        return (wasDeparting(state, member) || !RebalanceProgress.isStable(state)) && isRedundant(member);
+        // When all nodes restart, some come up later than others.
+        return connections.hasEverConnected(member)
+                && (wasDeparting(state, member) || !RebalanceProgress.isStable(state))
+                && isRedundant(member);
     }
 
     private void remove(NodeId member) {

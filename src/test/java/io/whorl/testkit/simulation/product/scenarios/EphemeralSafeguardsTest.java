@@ -119,6 +119,22 @@ class EphemeralSafeguardsTest {
         });
     }
 
+    @Test
+    void a_member_that_does_not_return_after_a_crash_of_all_nodes_is_removed() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config);
+            platform.instances().forEach(host -> host.crash(false, world.random("crash")));
+            SimulatedHost lost = platform.oldest();
+            platform.kill(lost);
+            cluster.startAll();
+
+            world.sleep(Duration.ofSeconds(50));
+            assertThat(state().removed()).isEmpty();
+            platform.awaitStable();
+            assertThat(state().removed()).containsExactly(lost.id());
+        });
+    }
+
     private void start(World world, int replicas, UnaryOperator<Config> change) throws InterruptedException {
         cluster = world.cluster("simulated")
                 .options(config -> change.apply(config.with(NodeOptions.ZONE, "")
