@@ -82,7 +82,9 @@ class LastCopyTest {
         try (Whorl node = single()) {
             IntStream.range(0, KEYS).forEach(key -> bucket(node).put(key, value(key)));
         }
-        damage(largestTable(root), part);
+        Path table = largestTable(root);
+        byte[] intact = Files.readAllBytes(table);
+        damage(table, part);
         int minServed = part == TablePart.FILTER ? KEYS : KEYS - 2;
 
         try (Whorl node = single()) {
@@ -94,6 +96,15 @@ class LastCopyTest {
             });
             IntStream.range(0, KEYS).forEach(key -> bucket(node).put(key, value(key)));
             assertThat(served(node)).isEqualTo(KEYS);
+        }
+
+        // A compaction can replace a file whose filter is damaged, so that nothing is set aside.
+        if (part == TablePart.VALUES) {
+            Path original = root.resolve("damaged-1");
+            Files.write(original.resolve(root.relativize(table)), intact);
+            try (Whorl node = single(original)) {
+                assertThat(served(node)).isEqualTo(KEYS);
+            }
         }
     }
 
@@ -131,11 +142,7 @@ class LastCopyTest {
     @CsvSource({"VALUES, false", "FILTER, false", "INDEX, false", "VALUES, true"})
     void two_damaged_nodes_of_three_recover(TablePart part, boolean prefersReplacement) throws Exception {
         try (DiskCluster cluster = new DiskCluster(root)) {
-            cluster.bootstrap();
-            IntStream.range(0, KEYS)
-                    .forEach(key -> cluster.eventually(
-                            "a put", () -> bucket(cluster.node(0)).put(key, value(key))));
-            cluster.awaitReplicated();
+            fill(cluster);
             for (int node = 0; node < 2; node++) {
                 cluster.stop(node);
                 Path table = largestTable(cluster.directory(node));
@@ -147,22 +154,57 @@ class LastCopyTest {
             }
             IntStream.of(0, 1).forEach(cluster::start);
 
-            cluster.eventually("the recovery", () -> {
-                assertThat(List.of(served(cluster.node(0)), served(cluster.node(1))))
-                        .containsOnly(KEYS);
-                cluster.deleteDamagedFiles();
-                IntStream.of(0, 1).mapToObj(cluster::directory).forEach(FileDamage::assertGone);
-                cluster.assertHealthy();
-            });
-            cluster.stop(2);
-            cluster.eventually(
-                    "all values", () -> assertThat(served(cluster.node(0))).isEqualTo(KEYS));
+            assertRecovers(cluster);
         }
     }
 
+    @Test
+    void a_node_with_a_damaged_block_and_one_with_a_missing_file_recover() throws Exception {
+        try (DiskCluster cluster = new DiskCluster(root)) {
+            fill(cluster);
+            IntStream.of(0, 1).forEach(cluster::stop);
+            damage(largestTable(cluster.directory(0)), TablePart.VALUES);
+            Files.delete(largestTable(cluster.directory(1)));
+            DiskFaultRun.makeScrubDue(cluster.directory(0));
+            cluster.start(0);
+            cluster.eventually(
+                    "the quarantine",
+                    () -> assertThat(cluster.node(0).status().inDoubt()).isNotEmpty());
+            cluster.start(1);
+            assertRecovers(cluster);
+        }
+    }
+
+    private static void fill(DiskCluster cluster) {
+        cluster.bootstrap();
+        IntStream.range(0, KEYS)
+                .forEach(key -> cluster.eventually(
+                        "a put", () -> bucket(cluster.node(0)).put(key, value(key))));
+        cluster.awaitReplicated();
+    }
+
+    private static void assertRecovers(DiskCluster cluster) {
+        cluster.eventually("the recovery", () -> {
+            assertThat(cluster.nodes())
+                    .allMatch(node -> node.ready().toCompletableFuture().isDone());
+            assertThat(List.of(served(cluster.node(0)), served(cluster.node(1))))
+                    .containsOnly(KEYS);
+            cluster.deleteDamagedFiles();
+            IntStream.of(0, 1).mapToObj(cluster::directory).forEach(FileDamage::assertGone);
+            cluster.assertHealthy();
+        });
+        cluster.stop(2);
+        cluster.eventually(
+                "all values", () -> assertThat(served(cluster.node(0))).isEqualTo(KEYS));
+    }
+
     private Whorl single() {
+        return single(root);
+    }
+
+    private static Whorl single(Path directory) {
         return Whorl.builder()
-                .dataDirectory(root)
+                .dataDirectory(directory)
                 .partitions(16)
                 .requestTimeout(Waits.LIMIT)
                 .start();

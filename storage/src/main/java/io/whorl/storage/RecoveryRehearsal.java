@@ -42,7 +42,8 @@ final class RecoveryRehearsal {
             // Closing the database closes the handles of its column families too.
             try (RocksDB db = RocksDB.openReadOnly(rehearsing, database.toString(), families, new ArrayList<>())) {
                 if (db.getLatestSequenceNumber() < required) {
-                    throw TableFile.corruption("the log or the manifest has lost batches that had been synced");
+                    throw TableFile.corruption(
+                            "the log (rocks/*.log) or the manifest has lost batches that had been synced");
                 }
                 requireWholeTables(database, db);
             }

@@ -223,6 +223,25 @@ class DatabaseRepairTest {
     }
 
     @Test
+    void compactions_count_no_entries_while_a_file_that_an_older_version_has_edited_remains() throws Exception {
+        writeFiles();
+        Path file = flip(150, NEW);
+        Files.write(file, beforeFlip);
+        Files.writeString(file.resolveSibling("REPAIRED"), file.getFileName().toString());
+        for (boolean counts : List.of(false, true)) {
+            try (RocksHandles rocks = openHandles();
+                    Stream<Path> files = Files.list(file.getParent())) {
+                Path options = files.filter(
+                                path -> path.getFileName().toString().startsWith("OPTIONS-"))
+                        .max(Path::compareTo)
+                        .orElseThrow();
+                assertThat(options).content().contains("compaction_verify_record_count=" + counts);
+                rocks.db().compactRange(rocks.family(space));
+            }
+        }
+    }
+
+    @Test
     void a_start_deletes_the_copy_of_an_interrupted_repair() throws Exception {
         writeFiles();
         Path copy = Files.createDirectory(directory.resolve("REPAIR-COPY"));

@@ -338,6 +338,22 @@ class RocksCorruptionTest {
         assertThat(assertOpenFails(directory)).isNotNull();
     }
 
+    @Test
+    void rejects_the_manifest_of_an_earlier_start() throws Exception {
+        Path earlier = copy().resolve("rocks");
+        try (StorageEngine engine = open(pristine)) {
+            engine.apply(new WriteBatch().put(Space.META, StorageProcess.key(0), value(0)));
+        }
+        Path table = onlyFile(pristine, ".sst");
+        for (String name :
+                List.of("CURRENT", Files.readString(earlier.resolve("CURRENT")).strip())) {
+            Files.write(table.resolveSibling(name), Files.readAllBytes(earlier.resolve(name)));
+        }
+
+        assertThat(assertOpenFails(pristine)).hasMessageContaining("is older than");
+        assertThat(table).exists();
+    }
+
     /** RocksDB takes a manifest without its end for the result of a crash, and deletes the files that it lacks. */
     @Test
     void a_truncated_manifest_loses_no_table_file_unnoticed() throws Exception {

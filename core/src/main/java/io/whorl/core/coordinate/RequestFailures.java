@@ -67,7 +67,7 @@ public final class RequestFailures {
                 "node " + shard.self() + " has quarantined its damaged replica of partition "
                         + params.replicaId().partition()
                         + ", and too few other replicas can be reached for a quorum of " + general.required()
-                        + "; nothing was done. The replica is rebuilt when the other replica nodes are online. If there are none, use acceptLoss on that node, and restore the missing keys from a backup");
+                        + "; nothing was done. The replica is rebuilt when the other replica nodes are online. If there are none, put an intact copy of the damaged file back, or use acceptLoss on that node for every quarantined bucket, and restore the missing keys from a backup");
     }
 
     private static Failure noLocalMajority(int required, int reachable, String subject, String replicas) {

@@ -119,11 +119,13 @@ class QuarantineTest {
     }
 
     @Test
-    void damaged_blocks_may_go_only_while_the_peers_respond_and_one_is_intact() {
+    void damaged_blocks_may_go_only_while_an_intact_peer_responds() {
         start(BucketOptions.defaults());
         assertThat(isRestorable()).isTrue();
 
         world.isolate(nodes.get(1));
+        assertThat(isRestorable()).isTrue();
+        world.isolate(nodes.get(0));
         assertThat(isRestorable()).isFalse();
         world.heal();
         settle();

@@ -7,7 +7,6 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 import org.rocksdb.RocksDB;
@@ -22,6 +21,7 @@ import org.rocksdb.RocksDBException;
  */
 public final class ManifestSeal {
     private static final String FILE = "SEAL";
+    private static final int MAX_NAME_BYTES = 64;
 
     private ManifestSeal() {}
 
@@ -40,21 +40,28 @@ public final class ManifestSeal {
         }
     }
 
-    /** Throws if the sealed manifest is still the current one, and has changed. RocksDB reports a missing one. */
+    /** Throws if the current manifest is older than the sealed one, or is that one and has changed. RocksDB reports a missing one. */
     public static void check(Path database) throws RocksDBException {
         ByteReader seal = SealedFile.read(database.resolve(FILE)).orElse(null);
         if (seal == null) {
             return;
         }
         String name = seal.text();
-        byte[] line = (name + "\n").getBytes(StandardCharsets.US_ASCII);
-        boolean isCurrent = read(database.resolve("CURRENT"), line.length)
-                .filter(current -> Arrays.equals(current, line))
-                .isPresent();
+        String current = read(database.resolve("CURRENT"), MAX_NAME_BYTES)
+                .map(line -> new String(line, StandardCharsets.US_ASCII).strip())
+                .orElse("");
+        if (current.matches("MANIFEST-\\d{1,18}") && numberOf(current) < numberOf(name)) {
+            throw TableFile.corruption("CURRENT names " + current + ", which is older than " + name
+                    + " and lacks records that had been synced");
+        }
         Optional<Long> sum = checksum(database.resolve(name), seal.i32());
-        if (isCurrent && sum.isPresent() && sum.get() != seal.i64()) {
+        if (current.equals(name) && sum.isPresent() && sum.get() != seal.i64()) {
             throw TableFile.corruption(name + " has lost records that had been synced");
         }
+    }
+
+    private static long numberOf(String manifest) {
+        return Long.parseLong(manifest.substring(manifest.indexOf('-') + 1));
     }
 
     private static Optional<Long> checksum(Path file, int length) {

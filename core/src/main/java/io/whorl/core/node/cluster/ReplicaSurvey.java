@@ -53,7 +53,10 @@ public final class ReplicaSurvey {
                 .isPresent();
     }
 
-    /** Returns a test for the replicas that enough responding peers can refill, one of which is intact. The test is thread-safe. */
+    /**
+     * Returns a thread-safe test for the replicas that have an intact, responding peer. One has to suffice: the other peer may be
+     * waiting for this replica's refill before it can replace its own database.
+     */
     public Predicate<ReplicaId> restorableReplicas() {
         Map<NodeId, DataReport> responses = poll().orElse(Collections.emptyMap());
         return replica -> isRestorable(replica, context.newestState(), responses);
@@ -65,12 +68,10 @@ public final class ReplicaSurvey {
             return true; // A dropped bucket needs no entry.
         }
         ReplicaSlots slots = state.slots(bucket.get(), replica.partition());
-        List<DataReport> peers = slots.readers().stream()
+        return slots.readers().stream()
                 .filter(reader -> !reader.equals(context.id()) && responses.containsKey(reader))
                 .map(responses::get)
-                .toList();
-        return peers.size() >= slots.sourcesForCatchUp(context.id())
-                && peers.stream().anyMatch(report -> isIntact(replica, report));
+                .anyMatch(report -> isIntact(replica, report));
     }
 
     private static boolean isIntact(ReplicaId replica, DataReport report) {
