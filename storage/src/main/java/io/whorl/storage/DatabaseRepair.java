@@ -76,6 +76,7 @@ final class DatabaseRepair {
      */
     List<ReplicaId> run(Space space, Predicate<ReplicaId> mayLose) throws IOException, RocksDBException {
         String reason = "unreadable entries were removed from " + data.database();
+        new SetAsideDatabases(data).requireMovable();
         try {
             cloneFiles();
             List<ReplicaId> affected = fillCopy(space, reason);

@@ -202,7 +202,6 @@ class DatabaseRepairTest {
     void the_original_returns_after_a_crash_but_not_in_the_place_of_later_writes() throws Exception {
         writeFiles();
         Path file = flip(150, NEW);
-        byte[] durable = Files.readAllBytes(directory.resolve("DURABLE"));
         try (StorageEngine engine = open()) {
             assertUnreadable(engine, 150);
             awaitGone(file);
@@ -212,7 +211,7 @@ class DatabaseRepairTest {
         Files.move(file.getParent(), directory.resolve("REPAIR-COPY"));
         assertThat(setAside.isMoveInterrupted()).isFalse();
 
-        Files.write(directory.resolve("DURABLE"), durable);
+        Files.delete(directory.resolve("damaged-1/rocks/SUPERSEDED"));
         assertThat(setAside.isMoveInterrupted()).isTrue();
         setAside.putBack();
         try (StorageEngine engine = open()) {

@@ -1,5 +1,6 @@
 package io.whorl.storage.directory;
 
+import io.whorl.core.version.ByteWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -27,6 +28,9 @@ public final class SetAsideDatabases {
     /** The name of a database that is being deleted. */
     private static final String DISCARDED = "discarded";
 
+    /** Marks the original of a completed repair. It has the node's identity but not its later writes, so it is never put back. */
+    private static final String SUPERSEDED = "SUPERSEDED";
+
     private final DataDirectory data;
 
     public SetAsideDatabases(DataDirectory data) {
@@ -41,18 +45,16 @@ public final class SetAsideDatabases {
                 .toList();
     }
 
-    /** Returns the database that was set aside last. */
+    /** Returns the database that was set aside last, unless a repair has superseded it. */
     public Optional<Path> latest() {
-        return databases().stream().reduce((older, newer) -> newer);
+        return databases().stream()
+                .reduce((older, newer) -> newer)
+                .filter(database -> Files.notExists(database.resolve(SUPERSEDED)));
     }
 
-    /** Returns true if the node's database is missing because of a crash, and has not been lost after later writes. */
+    /** Returns true if the node's database is missing because a move has not been completed. */
     public boolean isMoveInterrupted() {
-        long synced = DurableMarker.sequenceIn(data.durableMarker()).orElse(0);
-        return Files.notExists(data.database())
-                && latest().map(database -> new DataDirectory(database.getParent()).durableMarker())
-                        .filter(marker -> DurableMarker.sequenceIn(marker).orElse(synced) >= synced)
-                        .isPresent();
+        return Files.notExists(data.database()) && latest().isPresent();
     }
 
     /** Moves the node's closed database aside, so that the next engine creates a new one. */
@@ -76,22 +78,28 @@ public final class SetAsideDatabases {
 
     /** Puts the {@link DataDirectory#repairCopy} in the place of the closed database, and returns where that is now. */
     public Path replaceWithCopy() throws IOException {
-        Path aside = moveAside(PREFIX);
         try {
+            Path aside = moveAside(PREFIX);
             move(data.repairCopy(), data.database());
+            SealedFile.write(aside.resolve(SUPERSEDED), new ByteWriter());
+            return aside;
         } catch (IOException e) {
-            if (Files.notExists(data.database())) {
-                move(aside, data.database());
+            if (isMoveInterrupted()) {
+                move(latest().orElseThrow(), data.database());
             }
             throw e;
         }
-        return aside;
     }
 
-    private Path moveAside(String prefix) throws IOException {
+    /** Throws if the node's database cannot be set aside because it is a link. */
+    public void requireMovable() throws IOException {
         if (!Files.isDirectory(data.database(), LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(data.database() + " is a link, so its replacement might be on another volume");
         }
+    }
+
+    private Path moveAside(String prefix) throws IOException {
+        requireMovable();
         DataDirectory aside = createDirectory(prefix);
         copyMarkers(data, aside);
         move(data.database(), aside.database());
