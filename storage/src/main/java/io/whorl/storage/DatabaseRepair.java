@@ -88,6 +88,8 @@ final class DatabaseRepair {
             }
             return affected;
         } finally {
+            // On Windows, a link to a table file does not disappear while the original is open.
+            rocks.closeUntilReopened();
             data.deleteRepairCopy();
         }
     }
