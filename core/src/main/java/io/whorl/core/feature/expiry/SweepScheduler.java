@@ -120,8 +120,8 @@ public final class SweepScheduler implements RoundSweeps {
     /**
      * Sweeps a replica ahead of schedule if a hint, a pull, a stream or a restart has produced values that expired long
      * ago. Records that expire as a whole are checked only when they can be removed, because a failed check postpones
-     * them further. They are also not checked before the first regular sweep, by which time the peers have reported
-     * their seen-sets. Counters that a sweep has had to leave are overdue once they can be compared with the peers.
+     * them further. They are also not checked until the peers have reported their seen-sets, or have had until the first
+     * regular sweep to do so. Counters that a sweep has had to leave are overdue once they can be compared with the peers.
      */
     private void sweepIfOverdue(LocalReplica local) {
         Replica replica = local.replica();
@@ -133,8 +133,8 @@ public final class SweepScheduler implements RoundSweeps {
             return;
         }
         if (!replica.bucket().expiresAsWholeRecord()
-                || (hasSwept
-                        && local.isRepairable()
+                || (local.isRepairable()
+                        && (hasSwept || havePeersReported(replica))
                         && replica.maintenance().owed().isEmpty()
                         && isComplete(replica))) {
             uncompared.remove(local);
@@ -370,6 +370,12 @@ public final class SweepScheduler implements RoundSweeps {
     private boolean areSourcesReachable(Replica replica) {
         return antiEntropy.exchanges(replica.id()).stream()
                 .allMatch(exchange -> !exchange.isSource() || shard.isReachable(exchange.peer()));
+    }
+
+    private boolean havePeersReported(Replica replica) {
+        return antiEntropy.exchanges(replica.id()).stream()
+                .filter(RepairExchange::isPeerReplicaNode)
+                .allMatch(exchange -> antiEntropy.hasSummary(exchange.peer(), replica.id()));
     }
 
     private boolean isComplete(Replica replica) {

@@ -206,6 +206,33 @@ class SweepSchedulerTest {
                         node -> assertThat(node.storage.entries(Space.RECORDS)).isEmpty());
     }
 
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void the_first_replica_of_a_lane_does_not_keep_overdue_records_until_the_first_regular_sweep(boolean isCounter) {
+        TestWorld world = new TestWorld(4);
+        List<WorldNode> nodes = world.cluster(3);
+        WorldNode writer = nodes.get(0);
+        world.run(130_000);
+        BucketOptions.Builder options = isCounter
+                ? BucketOptions.builder().counters()
+                : BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS);
+        BucketDefinition bucket = writer.bucket("b", options.build());
+        long longAgo = writer.node.clock().lower() - 300_000;
+        writer.write(
+                bucket,
+                "k",
+                isCounter ? Mutation.addition(1, longAgo) : Mutation.put(WorldNode.bytes("v"), longAgo),
+                3);
+        world.until(() -> nodes.stream()
+                .noneMatch(node -> node.storage.entries(Space.RECORDS).isEmpty()));
+
+        world.run(30_000);
+
+        assertThat(nodes)
+                .allSatisfy(
+                        node -> assertThat(node.storage.entries(Space.RECORDS)).isEmpty());
+    }
+
     @Test
     void an_expired_last_write_wins_value_waits_at_most_an_hour_for_a_member_that_is_down() {
         TestWorld world = new TestWorld(4);
@@ -312,8 +339,9 @@ class SweepSchedulerTest {
         BucketDefinition bucket = writer.bucket(
                 "b",
                 BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
-        long longAgo = writer.node.clock().lower() - 300_000;
-        writer.write(bucket, "expired", Mutation.put(WorldNode.bytes("v"), longAgo), 0);
+        // The value is due at the first regular sweep, but does not become overdue during the test.
+        long expiry = writer.node.clock().lower() - 90_000;
+        writer.write(bucket, "expired", Mutation.put(WorldNode.bytes("v"), expiry), 0);
         world.run(55_000);
         world.loses = message -> message.to() == late
                 && (message.is(ReplicaMessage.Replicate.class) || message.is(TransferMessage.PullResponse.class));
