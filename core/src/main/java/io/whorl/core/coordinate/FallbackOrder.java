@@ -20,7 +20,7 @@ public final class FallbackOrder {
         List<NodeId> ordered = keySlots.fallbacks();
         List<NodeId> readers = keySlots.slots().readers();
         int chosen = 0;
-        for (int i = 0; i < readers.size(); i++) {
+        for (int i = 0; i < readers.size() && chosen < ordered.size(); i++) {
             int index = shard.isReachable(readers.get(i)) ? -1 : indexInZoneOf(shard, readers.get(i), ordered, chosen);
             if (index > chosen) {
                 ordered = new ArrayList<>(ordered);

@@ -33,7 +33,7 @@ final class ContactPointPoll {
     void start() {
         if (!started) {
             started = true;
-            scheduleNext();
+            scheduleNext(discovery.otherContactPoints());
         }
     }
 
@@ -41,8 +41,8 @@ final class ContactPointPoll {
         ended = true;
     }
 
-    private void scheduleNext() {
-        if (!discovery.otherContactPoints().isEmpty()) {
+    private void scheduleNext(List<Address> addresses) {
+        if (!addresses.isEmpty()) {
             context.schedule(INTERVAL_NANOS, this::poll);
         }
     }
@@ -64,7 +64,7 @@ final class ContactPointPoll {
         }
         // A message to a name also looks up its current addresses.
         discovery.sharedHostNames().forEach(this::sendHeartbeat);
-        scheduleNext();
+        scheduleNext(addresses);
     }
 
     private void sendHeartbeat(Address address) {

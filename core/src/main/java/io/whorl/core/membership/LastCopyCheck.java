@@ -4,8 +4,10 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.state.ClusterState;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
@@ -94,7 +96,13 @@ public final class LastCopyCheck {
             BiFunction<BucketDefinition, ReplicaSlots, List<ReplicaNeed>> needs) {
         Optional<Objection> temporary = Optional.empty();
         for (BucketDefinition bucket : state.buckets()) {
+            Set<List<NodeId>> checked = new LinkedHashSet<>();
             for (int partition = 0; partition < state.ring().partitions(); partition++) {
+                List<NodeId> owners =
+                        state.ring().primaries(partition, state.layout().slotCount(bucket, partition));
+                if (state.layout().move(partition).isEmpty() && !checked.add(owners)) {
+                    continue; // it has the same slots as an earlier partition
+                }
                 ReplicaSlots slots = state.slots(bucket, partition);
                 if (!slots.isReader(member)) {
                     continue;

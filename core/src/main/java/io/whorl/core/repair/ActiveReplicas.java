@@ -1,10 +1,7 @@
 package io.whorl.core.repair;
 
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.ring.ReplicaId;
 import java.util.Collection;
-import java.util.Map;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 
 /**
@@ -13,15 +10,10 @@ import java.util.function.Function;
  * replica is active again as soon as it changes, or anything that is known about its peers does.
  */
 final class ActiveReplicas {
-    /** A step on one replica can wake another one, so the map changes while it is iterated. */
-    private final Map<ReplicaId, LocalReplica> active = new ConcurrentSkipListMap<>();
-
-    private final Function<ReplicaId, Collection<RepairExchange>> exchanges;
+    private final ActiveSet<LocalReplica> active = new ActiveSet<>();
     private final Function<NodeId, PeerRepair> peers;
 
-    /** @param exchanges returns a replica's exchanges with its peers */
-    ActiveReplicas(Function<ReplicaId, Collection<RepairExchange>> exchanges, Function<NodeId, PeerRepair> peers) {
-        this.exchanges = exchanges;
+    ActiveReplicas(Function<NodeId, PeerRepair> peers) {
         this.peers = peers;
     }
 
@@ -30,13 +22,13 @@ final class ActiveReplicas {
     }
 
     void add(LocalReplica local) {
-        active.put(local.replica().id(), local);
+        active.add(local);
     }
 
     /** Removes a replica, which must still have its exchanges. */
     void remove(LocalReplica local) {
         local.wake();
-        active.remove(local.replica().id());
+        active.remove(local);
     }
 
     /**
@@ -45,15 +37,14 @@ final class ActiveReplicas {
      * @param hasWork whether the round's sweeps or maintenance have found work
      */
     void onVisited(LocalReplica local, boolean hasWork) {
-        ReplicaId id = local.replica().id();
-        if (local.staysSettled(!hasWork && local.isSettled() && areSettled(exchanges.apply(id)))) {
+
+        if (local.staysSettled(!hasWork && local.isSettled() && areSettled(local.exchanges()))) {
             long fingerprint = local.fingerprint();
-            active.remove(id);
-            exchanges.apply(id).forEach(exchange -> peers.apply(exchange.peer()).onResting(exchange, fingerprint));
+            active.remove(local);
+            local.exchanges().forEach(exchange -> peers.apply(exchange.peer()).onResting(exchange, fingerprint));
             local.rest(() -> {
-                active.put(id, local);
-                exchanges
-                        .apply(id)
+                active.add(local);
+                local.exchanges()
                         .forEach(exchange -> peers.apply(exchange.peer()).onWoken(exchange, fingerprint));
             });
         }

@@ -19,12 +19,12 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Runs anti-entropy for one lane's replicas. It sends summaries of the seen-sets to peers, pulls missing records from
@@ -48,10 +48,10 @@ public final class AntiEntropy {
     private final RepairRateLimiter receiveLimiter;
     private final RepairThrottle throttle;
     private final Map<ReplicaId, LocalReplica> replicas = new TreeMap<>();
-    private final Map<ReplicaId, Map<NodeId, RepairExchange>> exchanges = new TreeMap<>();
+
     private final Map<NodeId, PeerRepair> peerRepairs = new TreeMap<>();
     private final Map<NodeId, Long> lastMessageAt = new TreeMap<>();
-    private final ActiveReplicas active = new ActiveReplicas(this::exchanges, this::peerRepair);
+    private final ActiveReplicas active = new ActiveReplicas(this::peerRepair);
 
     private RoundSweeps sweeps;
 
@@ -71,18 +71,8 @@ public final class AntiEntropy {
         this.spacing = new RepairRoundSpacing(() -> shard.commits().served());
         this.pruning = new PruningSchedule(() -> shard.commits().served());
         this.missedDeletes = new MissedDeletes(
-                shard,
-                requestIds,
-                settings,
-                throttle,
-                () -> exchanges.values().stream()
-                        .flatMap(byPeer -> byPeer.values().stream())
-                        .toList());
-        this.responder = new RepairResponder(
-                shard,
-                settings,
-                throttle,
-                id -> exchanges.getOrDefault(id, Collections.emptyMap()).values());
+                shard, requestIds, settings, throttle, () -> allExchanges().toList());
+        this.responder = new RepairResponder(shard, settings, throttle, this::exchanges);
     }
 
     /** Must be called before the first replica is added. */
@@ -100,9 +90,14 @@ public final class AntiEntropy {
         return new ArrayList<>(replicas.values());
     }
 
-    /** Returns an open replica's exchanges with its peers. */
+    /** Returns a replica's exchanges with its peers; none unless it is open. */
     public Collection<RepairExchange> exchanges(ReplicaId id) {
-        return exchanges.get(id).values();
+        LocalReplica local = replicas.get(id);
+        return local == null ? List.of() : local.exchanges();
+    }
+
+    private Stream<RepairExchange> allExchanges() {
+        return replicas.values().stream().flatMap(local -> local.exchanges().stream());
     }
 
     /** Adds an opened replica. It has no peers until {@link #setPeers} is called. */
@@ -110,7 +105,6 @@ public final class AntiEntropy {
         LocalReplica local = new LocalReplica(replica);
         replicas.put(replica.id(), local);
         active.add(local);
-        exchanges.put(replica.id(), new TreeMap<>());
         sweeps.start();
     }
 
@@ -133,17 +127,16 @@ public final class AntiEntropy {
         if (!exchanges(id).stream().allMatch(RepairExchange::isUntouched)) {
             return false;
         }
-        active.remove(replicas.get(id));
-        replicas.remove(id).markDropped();
-        exchanges.remove(id).forEach((peer, exchange) -> peerRepair(peer).makeIdle(exchange));
+        close(id).byPeer().forEach((peer, exchange) -> peerRepair(peer).makeIdle(exchange));
         return true;
     }
 
     /** Restores the peers of an idle replica that has been opened and {@linkplain #add added}. */
     public void activate(ReplicaId id, ReplicaPeers peers) {
+        LocalReplica local = replicas.get(id);
         for (NodeId peer : peers.all()) {
-            RepairExchange exchange = new RepairExchange(replicas.get(id), peer, settings, throttle, shard.bugs());
-            exchanges.get(id).put(peer, exchange);
+            RepairExchange exchange = new RepairExchange(local, peer, settings, throttle, shard.bugs());
+            local.byPeer().put(peer, exchange);
             peerRepair(peer).activate(exchange);
             exchange.setPeerRole(
                     peers.sources().contains(peer), peers.replicaNodes().contains(peer));
@@ -155,8 +148,9 @@ public final class AntiEntropy {
      * slot change through different epochs and reset their state for this node, without notifying it.
      */
     public void setPeers(ReplicaId id, ReplicaPeers peers) {
-        replicas.get(id).wake();
-        Map<NodeId, RepairExchange> byPeer = exchanges.get(id);
+        LocalReplica local = replicas.get(id);
+        local.wake();
+        Map<NodeId, RepairExchange> byPeer = local.byPeer();
         for (NodeId peer : List.copyOf(byPeer.keySet())) {
             if (!peers.all().contains(peer) || peers.rejoined().contains(peer)) {
                 peerRepair(peer).remove(byPeer.remove(peer), true);
@@ -164,7 +158,7 @@ public final class AntiEntropy {
         }
         for (NodeId peer : peers.all()) {
             if (!byPeer.containsKey(peer)) {
-                RepairExchange exchange = new RepairExchange(replicas.get(id), peer, settings, throttle, shard.bugs());
+                RepairExchange exchange = new RepairExchange(local, peer, settings, throttle, shard.bugs());
                 byPeer.put(peer, exchange);
                 peerRepair(peer).add(exchange, peers.fresh());
             } else {
@@ -178,10 +172,14 @@ public final class AntiEntropy {
 
     /** Removes a dropped replica and all repair state for it. */
     public void remove(ReplicaId id) {
-        active.remove(replicas.get(id));
-        replicas.remove(id).markDropped();
-        Map<NodeId, RepairExchange> byPeer = exchanges.remove(id);
-        byPeer.forEach((peer, exchange) -> peerRepair(peer).remove(exchange, false));
+        close(id).byPeer().forEach((peer, exchange) -> peerRepair(peer).remove(exchange, false));
+    }
+
+    private LocalReplica close(ReplicaId id) {
+        LocalReplica local = replicas.remove(id);
+        active.remove(local);
+        local.markDropped();
+        return local;
     }
 
     /**
@@ -207,7 +205,7 @@ public final class AntiEntropy {
      * unreachable.
      */
     public boolean refresh(ReplicaId id) {
-        Map<NodeId, RepairExchange> sources = new TreeMap<>(exchanges.get(id));
+        Map<NodeId, RepairExchange> sources = new TreeMap<>(replicas.get(id).byPeer());
         sources.values().removeIf(exchange -> !exchange.isSource());
         if (!sources.keySet().stream().allMatch(shard::isReachable)) {
             return false;
@@ -258,14 +256,14 @@ public final class AntiEntropy {
 
     /** Returns true if a large transfer to the replica is running, or is waiting for its turn. */
     private boolean isCatchingUp(ReplicaId id) {
-        return exchanges.get(id).entrySet().stream()
-                .anyMatch(byPeer -> byPeer.getValue().isCatchingUp() && shard.isReachable(byPeer.getKey()));
+        return exchanges(id).stream()
+                .anyMatch(exchange -> exchange.isCatchingUp() && shard.isReachable(exchange.peer()));
     }
 
     /** Forgets a former member, unless a full disk has kept a replica from adopting its new peers. */
     public void forget(NodeId peer) {
         lastMessageAt.remove(peer);
-        if (exchanges.values().stream().noneMatch(byPeer -> byPeer.containsKey(peer))) {
+        if (allExchanges().noneMatch(exchange -> exchange.peer().equals(peer))) {
             peerRepairs.remove(peer);
         }
     }
@@ -302,11 +300,7 @@ public final class AntiEntropy {
         missedDeletes.runRound();
         boolean busy = sweeps.onRound();
         // Prune all replicas first, because reading a replica flushes the group commit.
-        pruning.runRound(
-                active.all().size(),
-                () -> active.all()
-                        .forEach(local -> maintenance.prune(
-                                local, exchanges(local.replica().id()))));
+        pruning.runRound(active.all().size(), () -> active.all().forEach(local -> maintenance.prune(local)));
         for (LocalReplica local : active.all()) {
             boolean hasWork = sweeps.visit(local) | maintenance.runRound(local);
             active.onVisited(local, hasWork || !sweeps.isSettled(local));
@@ -319,7 +313,7 @@ public final class AntiEntropy {
         return busy;
     }
 
-    /** Returns the open replicas that do not {@linkplain ActiveReplicas rest}, in order. The others are healthy, and have empty logs. */
+    /** Returns the open replicas that do not {@linkplain ActiveReplicas rest}. The others are healthy, and have empty logs. */
     public List<Replica> activeReplicas() {
         return active.all().stream().map(LocalReplica::replica).toList();
     }
@@ -363,7 +357,7 @@ public final class AntiEntropy {
      * Pulls from each peer of a replica until {@link #isCaughtUp} is true, even if the peer seems to have nothing new.
      */
     public void verify(ReplicaId replica) {
-        exchanges.getOrDefault(replica, new TreeMap<>()).values().forEach(exchange -> exchange.verify(false));
+        exchanges(replica).forEach(exchange -> exchange.verify(false));
     }
 
     /**
@@ -392,15 +386,16 @@ public final class AntiEntropy {
 
     /** Returns the meter for how far this lane's replicas and their peers are apart. */
     public RepairLagMeter lagMeter() {
-        return new RepairLagMeter(shard, active, this::exchanges);
+        return new RepairLagMeter(shard, active);
     }
 
     /** Returns the repair status of each replica with each of its peers, in order. */
     public List<RepairStatus> status() {
-        List<RepairStatus> statuses = new ArrayList<>();
         long now = shard.now();
-        exchanges.values().forEach(peers -> peers.values().forEach(exchange -> statuses.add(exchange.status(now))));
-        return statuses;
+        return allExchanges()
+                .map(exchange -> exchange.status(
+                        now, hasSummary(exchange.peer(), exchange.replica().id())))
+                .toList();
     }
 
     /**
@@ -511,7 +506,7 @@ public final class AntiEntropy {
     }
 
     private RepairExchange exchange(ReplicaId id, NodeId peer) {
-        Map<NodeId, RepairExchange> peers = exchanges.get(id);
-        return peers == null ? null : peers.get(peer);
+        LocalReplica local = replicas.get(id);
+        return local == null ? null : local.byPeer().get(peer);
     }
 }

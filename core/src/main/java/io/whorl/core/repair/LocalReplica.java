@@ -2,14 +2,19 @@ package io.whorl.core.repair;
 
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.KeyHash;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSetCodec;
+import java.util.Collection;
+import java.util.Map;
+import java.util.TreeMap;
 
-/** One of this lane's replicas, with the repair state that does not depend on a peer. */
+/** One of this lane's replicas, with its repair state. */
 public final class LocalReplica {
     private final Replica replica;
+    private final Map<NodeId, RepairExchange> exchanges = new TreeMap<>();
     private DotSet hashed = DotSet.empty();
     private long hash;
     private long pushableUpTo;
@@ -26,6 +31,16 @@ public final class LocalReplica {
 
     public Replica replica() {
         return replica;
+    }
+
+    /** Returns the replica's exchanges with its peers. */
+    Collection<RepairExchange> exchanges() {
+        return exchanges.values();
+    }
+
+    /** Returns the map of those exchanges, which {@link AntiEntropy} maintains. */
+    Map<NodeId, RepairExchange> byPeer() {
+        return exchanges;
     }
 
     /** Returns true if the replica takes part in anti-entropy, which a dropped or unreadable one does not. */

@@ -8,7 +8,6 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.store.index.SizeLedger;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -63,13 +62,13 @@ final class MaintenanceScheduler {
     }
 
     /** Prunes a replica's dot log according to its peers' reports, in one group commit with other replicas. */
-    void prune(LocalReplica local, Collection<RepairExchange> exchanges) {
+    void prune(LocalReplica local) {
         Replica replica = local.replica();
         if (!local.isRepairable() || !replica.maintenance().isLogging()) {
             return;
         }
         List<DotSet> peerDurable = new ArrayList<>();
-        for (RepairExchange exchange : exchanges) {
+        for (RepairExchange exchange : local.exchanges()) {
             if (exchange.isPeerReplicaNode()) {
                 peerDurable.add(exchange.marks().peerDurable());
             }

@@ -15,12 +15,11 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.LongSupplier;
 
 /**
@@ -43,10 +42,10 @@ final class PeerRepair {
     private final OtherSources otherSources;
     private final RepairWindow window;
     private final SummaryExchange summaries;
-    private final Map<ReplicaId, RepairExchange> exchanges = new TreeMap<>();
+    private final Map<ReplicaId, RepairExchange> exchanges = new LinkedHashMap<>();
 
     /** The exchanges of the {@link ActiveReplicas}. */
-    private final Map<ReplicaId, RepairExchange> active = new ConcurrentSkipListMap<>();
+    private final ActiveSet<RepairExchange> active = new ActiveSet<>();
 
     private final Deque<RepairExchange> due = new ArrayDeque<>();
     private final Set<RepairExchange> open = new LinkedHashSet<>();
@@ -106,7 +105,7 @@ final class PeerRepair {
      */
     void add(RepairExchange exchange, boolean fresh) {
         exchanges.put(exchange.replica().id(), exchange);
-        active.put(exchange.replica().id(), exchange);
+        active.add(exchange);
         summaries.add(exchange, fresh);
         if (!fresh) {
             changed.add(exchange);
@@ -121,7 +120,7 @@ final class PeerRepair {
     /** Drops the exchange of a replica that has become idle. The replica remains shared. */
     void makeIdle(RepairExchange exchange) {
         exchanges.remove(exchange.replica().id());
-        active.remove(exchange.replica().id());
+        active.remove(exchange);
         due.removeIf(exchange::equals);
         changed.remove(exchange);
         summaries.makeIdle(exchange);
@@ -134,18 +133,18 @@ final class PeerRepair {
     /** Adds the exchange of an idle replica that has been opened. */
     void activate(RepairExchange exchange) {
         exchanges.put(exchange.replica().id(), exchange);
-        active.put(exchange.replica().id(), exchange);
+        active.add(exchange);
         summaries.activate(exchange);
     }
 
     void onResting(RepairExchange exchange, long fingerprint) {
-        active.remove(exchange.replica().id());
+        active.remove(exchange);
         summaries.onResting(exchange, fingerprint);
     }
 
     /** @param fingerprint that of the seen-set with which the replica has rested */
     void onWoken(RepairExchange exchange, long fingerprint) {
-        active.put(exchange.replica().id(), exchange);
+        active.add(exchange);
         summaries.onWoken(exchange, fingerprint);
     }
 
@@ -153,7 +152,7 @@ final class PeerRepair {
     void remove(RepairExchange exchange, boolean keepsReplica) {
         ReplicaId id = exchange.replica().id();
         exchanges.remove(id);
-        active.remove(id);
+        active.remove(exchange);
         due.removeIf(exchange::equals);
         changed.remove(exchange);
         forgetRequest(exchange);

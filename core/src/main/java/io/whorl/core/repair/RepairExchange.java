@@ -79,6 +79,10 @@ public final class RepairExchange {
     private boolean peerIsSource;
     private boolean peerIsReplicaNode;
     private boolean summaryConfirmed;
+
+    /** If so, the replica has only writes that the peer was sent too, and none that it missed while it was away. */
+    private boolean wasEmptyWhileConnected;
+
     private ExchangePhase phase = ExchangePhase.IDLE;
 
     /** The id of the last request. */
@@ -172,13 +176,14 @@ public final class RepairExchange {
         return replica.seen().minus(marks.peerSeen()).size();
     }
 
-    RepairStatus status(long now) {
+    /** @param hasSummary whether the peer has reported its complete seen-sets, which leave out an empty one */
+    RepairStatus status(long now, boolean hasSummary) {
         return new RepairStatus(
                 replica.id(),
                 peer,
                 dotsBehind(),
                 dotsAhead(),
-                !marks.peerSeen().isEmpty(),
+                !marks.peerSeen().isEmpty() || (wasEmptyWhileConnected && hasSummary),
                 catchUp.nanosSinceResponse(now),
                 catchUp.isCaughtUp(),
                 receiver.isOpen(),
@@ -205,6 +210,7 @@ public final class RepairExchange {
 
     /** Called when the connection is lost or replaced. The request in flight may never get a response. */
     void onDisconnected() {
+        wasEmptyWhileConnected = false;
         phase = ExchangePhase.IDLE;
         interrupted = receiver.isOpen();
     }
@@ -258,6 +264,7 @@ public final class RepairExchange {
 
     /** Marks the summary as delivered, because the local seen-set is empty, which the peer assumes by default. */
     void skipInitialSummary() {
+        wasEmptyWhileConnected = true;
         summaryConfirmed = true;
     }
 

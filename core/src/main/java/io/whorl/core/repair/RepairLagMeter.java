@@ -1,24 +1,18 @@
 package io.whorl.core.repair;
 
 import io.whorl.core.replica.ReplicaContext;
-import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.DotSet;
-import java.util.Collection;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Function;
 
 /** Measures the lag between a lane's replicas and their peers. Only the {@link ActiveReplicas} can have any. */
 public final class RepairLagMeter {
     private final ReplicaContext shard;
     private final ActiveReplicas active;
-    private final Function<ReplicaId, Collection<RepairExchange>> exchanges;
 
-    RepairLagMeter(
-            ReplicaContext shard, ActiveReplicas active, Function<ReplicaId, Collection<RepairExchange>> exchanges) {
+    RepairLagMeter(ReplicaContext shard, ActiveReplicas active) {
         this.shard = shard;
         this.active = active;
-        this.exchanges = exchanges;
     }
 
     /**
@@ -37,7 +31,7 @@ public final class RepairLagMeter {
         long openStreams = 0;
         for (LocalReplica local : active.all()) {
             long dotsBefore = dots;
-            for (RepairExchange exchange : exchanges.apply(local.replica().id())) {
+            for (RepairExchange exchange : local.exchanges()) {
                 dots += exchange.dotsBehind();
                 openStreams += exchange.receiver().isOpen() ? 1 : 0;
             }
@@ -62,7 +56,7 @@ public final class RepairLagMeter {
         }
         for (LocalReplica local : active.all()) {
             Map<String, DotSet> missing = new TreeMap<>();
-            for (RepairExchange exchange : exchanges.apply(local.replica().id())) {
+            for (RepairExchange exchange : local.exchanges()) {
                 String zone = shard.state().zoneOf(exchange.peer());
                 if (exchange.isPeerReplicaNode() && !zone.equals(shard.state().zoneOf(shard.self()))) {
                     DotSet dots = missing.getOrDefault(zone, exchange.replica().seen());

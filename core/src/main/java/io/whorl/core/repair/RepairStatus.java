@@ -11,7 +11,8 @@ import io.whorl.core.ring.ReplicaId;
  * @param behind the number of dots that the peer is known to have seen and this replica has not
  * @param ahead the number of dots that this replica has seen and the peer is not known to have; all of them until the
  *     peer has reported
- * @param peerReported whether the peer's current incarnation has reported any dot of this replica
+ * @param peerReported whether the peer's current incarnation has reported any dot of this replica, or both
+ *     replicas were still empty after the nodes had connected
  * @param nanosSinceExchange the nanoseconds since the peer's last response for this replica, or -1 if there was none
  * @param caughtUp whether this replica has received everything that the peer was known to have, within the current
  *     incarnations of both nodes

@@ -9,10 +9,10 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
  * The summary state for one section of the shared replicas. Each node sends the dots added to its seen-sets, and a
@@ -23,9 +23,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
  */
 final class SharedSection {
     private final int number;
-    private final Map<ReplicaId, RepairExchange> exchanges = new TreeMap<>();
+    private final Map<ReplicaId, RepairExchange> exchanges = new LinkedHashMap<>();
     /** The exchanges of the {@link ActiveReplicas}. The others contribute only their fingerprints. */
-    private final Map<ReplicaId, RepairExchange> active = new ConcurrentSkipListMap<>();
+    private final ActiveSet<RepairExchange> active = new ActiveSet<>();
 
     /** By partition, the number of shared replicas that are idle on this node. */
     private final Map<Integer, Integer> idleCounts = new TreeMap<>();
@@ -64,12 +64,12 @@ final class SharedSection {
     }
 
     void onResting(RepairExchange exchange, long fingerprint) {
-        active.remove(exchange.replica().id());
+        active.remove(exchange);
         restingFingerprint += fingerprint;
     }
 
     void onWoken(RepairExchange exchange, long fingerprint) {
-        active.put(exchange.replica().id(), exchange);
+        active.add(exchange);
         restingFingerprint -= fingerprint;
     }
 
@@ -85,7 +85,7 @@ final class SharedSection {
      */
     void add(RepairExchange exchange, boolean fresh) {
         exchanges.put(exchange.replica().id(), exchange);
-        active.put(exchange.replica().id(), exchange);
+        active.add(exchange);
         knownLayout = null;
         if (fresh) {
             exchange.skipInitialSummary();
@@ -104,13 +104,13 @@ final class SharedSection {
     void makeIdle(RepairExchange exchange) {
         ReplicaId id = exchange.replica().id();
         exchanges.remove(id);
-        active.remove(id);
+        active.remove(exchange);
         addIdle(id, true);
     }
 
     void activate(RepairExchange exchange) {
         idleCounts.computeIfPresent(exchange.replica().id().partition(), (partition, n) -> n == 1 ? null : n - 1);
-        active.put(exchange.replica().id(), exchange);
+        active.add(exchange);
         exchanges.put(exchange.replica().id(), exchange);
         exchange.skipInitialSummary();
     }
@@ -121,8 +121,7 @@ final class SharedSection {
 
     /** Removes a replica. From now on the fingerprints cover only the remaining ones. */
     void remove(ReplicaId replica) {
-        exchanges.remove(replica);
-        active.remove(replica);
+        active.remove(exchanges.remove(replica));
         knownLayout = null;
         probing = true;
         pendingRequest = 0;
@@ -305,14 +304,13 @@ final class SharedSection {
                 exchange.marks().addPeerDots(delta.seen(), delta.durable());
             }
         }
-        boolean known = matchFingerprint(received.fingerprint()) || (received.whole() && allShared);
+        boolean isEqual = fingerprint() == received.fingerprint();
+        boolean known = matchFingerprint(received.fingerprint(), isEqual) || (received.whole() && allShared);
         peerSeenKnown = known;
         if (known) {
             active.values().forEach(exchange -> exchange.marks().onPeerSeenComplete(received.durable()));
         }
-        return !known
-                ? SummaryVerdict.UNKNOWN
-                : fingerprint() == received.fingerprint() ? SummaryVerdict.EQUAL : SummaryVerdict.KNOWN;
+        return !known ? SummaryVerdict.UNKNOWN : isEqual ? SummaryVerdict.EQUAL : SummaryVerdict.KNOWN;
     }
 
     private RepairExchange exchange(ReplicaId id, ReplicaContext shard) {
@@ -335,18 +333,18 @@ final class SharedSection {
      * Returns true if the fingerprint matches the peer's known seen-sets, or the local ones. In the latter case the
      * local sets are recorded as the peer's.
      */
-    private boolean matchFingerprint(long fingerprint) {
+    private boolean matchFingerprint(long fingerprint, boolean equalsLocal) {
         long peerFingerprint = restingFingerprint;
         for (RepairExchange exchange : active.values()) {
             peerFingerprint += exchange.peerFingerprint();
         }
-        long localFingerprint = fingerprint();
-        if (peerFingerprint != fingerprint && localFingerprint == fingerprint) {
+
+        if (peerFingerprint != fingerprint && equalsLocal) {
             active.values().stream()
                     .filter(exchange -> exchange.local().isRepairable())
                     .forEach(exchange ->
                             exchange.marks().setPeerSeen(exchange.replica().seen()));
         }
-        return peerFingerprint == fingerprint || localFingerprint == fingerprint;
+        return peerFingerprint == fingerprint || equalsLocal;
     }
 }

@@ -34,6 +34,17 @@ public record ReplicaId(long bucket, int partition) implements Comparable<Replic
         return byBucket != 0 ? byBucket : Integer.compare(partition, other.partition);
     }
 
+    // Written out for the reason given in NodeId.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ReplicaId that && bucket == that.bucket && partition == that.partition;
+    }
+
+    @Override
+    public int hashCode() {
+        return 1_031 * (int) bucket + partition;
+    }
+
     /** Returns {@code bucket/partition}, for logs. */
     @Override
     public String toString() {

@@ -1,11 +1,8 @@
 package io.whorl.core.ring;
 
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The slots of one bucket and partition in one epoch, in order of preference, and the resulting quorums. Immutable. The
@@ -36,23 +33,31 @@ public final class ReplicaSlots {
 
     private ReplicaSlots(List<Slot> slots, int readQuorum, int writeQuorum, List<NodeId> otherWriters) {
         this.slots = List.copyOf(slots);
-        Set<NodeId> writerNodes = new LinkedHashSet<>();
+        List<NodeId> writerNodes = new ArrayList<>(slots.size() + 1);
         List<NodeId> readerNodes = new ArrayList<>(slots.size());
         int writeSlots = 0;
         int readSlots = 0;
         for (Slot slot : slots) {
             slot.reader().ifPresent(readerNodes::add);
-            writerNodes.addAll(slot.writers());
+            addDistinct(slot.writers(), writerNodes);
             writeSlots += slot.required() ? 0 : 1;
             readSlots += slot.required() && slot.reader().isEmpty() ? 0 : 1;
         }
-        writerNodes.addAll(otherWriters);
+        addDistinct(otherWriters, writerNodes);
         this.readers = List.copyOf(readerNodes);
         this.writers = List.copyOf(writerNodes);
         this.count = writeSlots;
         this.readSlotCount = readSlots;
         this.readQuorum = Math.min(readQuorum, readSlots);
         this.writeQuorum = Math.min(writeQuorum, writeSlots);
+    }
+
+    private static void addDistinct(List<NodeId> nodes, List<NodeId> target) {
+        for (int i = 0; i < nodes.size(); i++) {
+            if (!target.contains(nodes.get(i))) {
+                target.add(nodes.get(i));
+            }
+        }
     }
 
     /**
@@ -231,9 +236,5 @@ public final class ReplicaSlots {
     @Override
     public String toString() {
         return "ReplicaSlots[" + slots + ", R=" + readQuorum + ", W=" + writeQuorum + "]";
-    }
-
-    public Stream<NodeId> nodes() {
-        return slots.stream().flatMap(slot -> Stream.concat(slot.reader().stream(), slot.writers().stream()));
     }
 }

@@ -91,11 +91,12 @@ final class PackedRanges {
         int offset = 0;
         int i = 0;
         while (i < other.length && offset < set.length) {
-            if (endsBefore(set, offset, other, i)) {
+            // The ranges of other actors need no ordering: if the set lacks the actor, the loop runs to its end.
+            if (set[offset + INCARNATION] != other[i + INCARNATION]
+                    || set[offset + GENERATION_AND_ROLE] != other[i + GENERATION_AND_ROLE]
+                    || set[offset + TO] < other[i + FROM]) {
                 offset += WIDTH;
-            } else if (belongsTo(set, offset, other[i + INCARNATION], other[i + GENERATION_AND_ROLE])
-                    && set[offset + FROM] <= other[i + FROM]
-                    && set[offset + TO] >= other[i + TO]) {
+            } else if (set[offset + FROM] <= other[i + FROM] && set[offset + TO] >= other[i + TO]) {
                 i += WIDTH;
             } else {
                 return false;
@@ -178,14 +179,7 @@ final class PackedRanges {
         if (!overlap(a, b)) {
             return a;
         }
-        long[] difference = new long[subtract(a, b, null)];
-        subtract(a, b, difference);
-        return difference;
-    }
-
-    /** Returns the array length of {@code a} minus {@code b}, and writes those ranges unless {@code out} is null. */
-    private static int subtract(long[] a, long[] b, long[] out) {
-        int length = 0;
+        AscendingBuilder out = new AscendingBuilder(WIDTH);
         int j = 0;
         for (int i = 0; i < a.length; i += WIDTH) {
             while (j < b.length && endsBefore(b, j, a, i)) {
@@ -194,21 +188,15 @@ final class PackedRanges {
             long handledUpTo = a[i + FROM] - 1;
             for (int k = j; k < b.length && !endsBefore(a, i, b, k); k += WIDTH) {
                 if (b[k + FROM] - 1 > handledUpTo) {
-                    length = put(
-                            out,
-                            length,
-                            a[i + INCARNATION],
-                            a[i + GENERATION_AND_ROLE],
-                            handledUpTo + 1,
-                            b[k + FROM] - 1);
+                    out.add(a[i + INCARNATION], a[i + GENERATION_AND_ROLE], handledUpTo + 1, b[k + FROM] - 1);
                 }
                 handledUpTo = b[k + TO];
             }
             if (handledUpTo < a[i + TO]) {
-                length = put(out, length, a[i + INCARNATION], a[i + GENERATION_AND_ROLE], handledUpTo + 1, a[i + TO]);
+                out.add(a[i + INCARNATION], a[i + GENERATION_AND_ROLE], handledUpTo + 1, a[i + TO]);
             }
         }
-        return length;
+        return out.toArray();
     }
 
     /** Writes a range at an offset unless {@code set} is null, and returns the offset of the next range. */

@@ -171,7 +171,7 @@ public final class ReplicaSurvey {
         return replica.partition() < state.ring().partitions()
                 && state.bucket(replica.bucket())
                         .filter(bucket ->
-                                state.slots(bucket, replica.partition()).nodes().anyMatch(node::equals))
+                                state.slots(bucket, replica.partition()).isWriter(node))
                         .isPresent();
     }
 

@@ -41,12 +41,13 @@ import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
@@ -76,7 +77,7 @@ public final class RegisterHost implements RegisterContext {
     private final RegisterRequestTable requestTable;
     private final RegisterCaches caches;
     private final RegisterService registers;
-    private final Map<ReplicaId, RegisterSlots> slots = new TreeMap<>();
+    private final Map<ReplicaId, RegisterSlots> slots = new LinkedHashMap<>();
     private final TransactionHost transactions;
     private boolean valuesMayExpire;
 
@@ -117,8 +118,8 @@ public final class RegisterHost implements RegisterContext {
         }
         // Include the stored registers: an earlier incarnation may have ended after it learned that their bucket was
         // dropped, but before it erased them.
-        Set<ReplicaId> known = registers.stored();
-        known.addAll(slots.keySet());
+        Set<ReplicaId> known = new LinkedHashSet<>(slots.keySet());
+        known.addAll(registers.stored());
         for (ReplicaId id : known) {
             if (id.bucket() <= newer.epoch() && newer.bucket(id.bucket()).isEmpty()) {
                 slots.remove(id);

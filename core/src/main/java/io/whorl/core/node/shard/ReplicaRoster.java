@@ -145,9 +145,8 @@ final class ReplicaRoster {
 
     private void adopt(ClusterState before, ClusterState newer) {
         Set<NodeId> affected = new TreeSet<>();
-        Set<Integer> formerChanged = before == null
-                ? Collections.emptySet()
-                : partitionsWithChangedFormerReplicas(before.layout(), newer.layout());
+        BitSet formerChanged =
+                before == null ? new BitSet() : partitionsWithChangedFormerReplicas(before.layout(), newer.layout());
         boolean moved =
                 before == null || !formerChanged.isEmpty() || !before.layout().equals(newer.layout());
         for (BucketDefinition bucket : newer.buckets()) {
@@ -161,7 +160,7 @@ final class ReplicaRoster {
                 boolean same = known
                         && before.layout().slotChangeEpoch(partition)
                                 == newer.layout().slotChangeEpoch(partition)
-                        && !formerChanged.contains(partition);
+                        && !formerChanged.get(partition);
                 if (ownsPartition.test(partition) && !same) {
                     boolean empty = !known && !storedPartitions.get(partition);
                     adopt(before, newer, bucket, stored, empty, partition, affected);
@@ -178,19 +177,19 @@ final class ReplicaRoster {
         eraseOrphans(newer);
     }
 
-    private static Set<Integer> partitionsWithChangedFormerReplicas(Layout before, Layout newer) {
+    private static BitSet partitionsWithChangedFormerReplicas(Layout before, Layout newer) {
         if (before.formerReplicas().equals(newer.formerReplicas())) {
-            return Collections.emptySet();
+            return new BitSet();
         }
         Set<FormerReplica> previous = new LinkedHashSet<>(before.formerReplicas());
         Set<FormerReplica> current = new LinkedHashSet<>(newer.formerReplicas());
-        Set<Integer> partitions = new TreeSet<>();
+        BitSet partitions = new BitSet();
         before.formerReplicas().stream()
                 .filter(former -> !current.contains(former))
-                .forEach(former -> partitions.add(former.partition()));
+                .forEach(former -> partitions.set(former.partition()));
         newer.formerReplicas().stream()
                 .filter(former -> !previous.contains(former))
-                .forEach(former -> partitions.add(former.partition()));
+                .forEach(former -> partitions.set(former.partition()));
         return partitions;
     }
 
@@ -243,10 +242,8 @@ final class ReplicaRoster {
 
     /** Returns true if this node has a complete replica of the partition, and no slot of the partition is moving. */
     private boolean isStable(ClusterState state, BucketDefinition bucket, int partition) {
-        ReplicaSlots slots = state.slots(bucket, partition);
-        return slots.isWriter(self)
-                && slots.isReader(self)
-                && state.layout().move(partition).isEmpty();
+        return state.layout().move(partition).isEmpty()
+                && state.slots(bucket, partition).isReader(self);
     }
 
     private void makeIdle(ReplicaId id, Set<NodeId> others, boolean fresh) {

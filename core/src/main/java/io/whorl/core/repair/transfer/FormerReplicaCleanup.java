@@ -9,7 +9,6 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.state.ClusterState;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Drops this node's former replicas of a partition. A replica is dropped once every complete replica node has stored
@@ -49,12 +48,15 @@ final class FormerReplicaCleanup {
             services.reports().dropped(partition, queries.slotsEpoch());
             return;
         }
+        boolean areAllErased = true;
         for (Replica replica : formerReplicas()) {
             if (isDrained(replica)) {
                 services.erase().accept(replica.id());
+            } else {
+                areAllErased = false;
             }
         }
-        if (formerReplicas().isEmpty() && !syncing) {
+        if (areAllErased && !syncing) {
             syncing = true;
             shard.syncs().afterSync(() -> {
                 dropped = true;
@@ -66,13 +68,11 @@ final class FormerReplicaCleanup {
     private List<Replica> formerReplicas() {
         ClusterState state = shard.state();
         List<Replica> former = new ArrayList<>();
-        for (Replica replica : services.replicas().openReplicas()) {
-            ReplicaId id = replica.id();
-            if (id.partition() != partition) {
-                continue;
-            }
-            Optional<BucketDefinition> bucket = state.bucket(id.bucket());
-            if (bucket.isPresent() && !state.slots(bucket.get(), partition).isWriter(shard.self())) {
+        for (BucketDefinition bucket : state.buckets()) {
+            ReplicaId id = new ReplicaId(bucket.number(), partition);
+            Replica replica =
+                    services.replicas().isIdle(id) ? null : services.replicas().get(id);
+            if (replica != null && !state.slots(bucket, partition).isWriter(shard.self())) {
                 former.add(replica);
             }
         }

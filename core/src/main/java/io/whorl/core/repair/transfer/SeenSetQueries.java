@@ -86,10 +86,13 @@ final class SeenSetQueries {
 
     private Optional<MoveMessage.BucketSeenSet> reported(NodeId node, long bucket) {
         MoveMessage.SeenSetsResponse response = responses.get(node);
-        return response == null
-                ? Optional.empty()
-                : response.replicas().stream()
-                        .filter(replica -> replica.bucket() == bucket)
-                        .findFirst();
+        if (response != null) {
+            for (MoveMessage.BucketSeenSet replica : response.replicas()) {
+                if (replica.bucket() == bucket) {
+                    return Optional.of(replica);
+                }
+            }
+        }
+        return Optional.empty();
     }
 }

@@ -286,7 +286,8 @@ public record ClusterState(
         return member == null ? "" : member.zone();
     }
 
-    private Member findMember(NodeId node) {
+    /** Returns null if the node is not a member. */
+    Member findMember(NodeId node) {
         // Binary search, because every request calls this for every replica node.
         int low = 0;
         int high = members.size() - 1;

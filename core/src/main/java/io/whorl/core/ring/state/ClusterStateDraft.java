@@ -17,6 +17,7 @@ import io.whorl.core.ring.state.ClusterChange.ChangeBucket;
 import io.whorl.core.ring.state.ClusterChange.ChangeRejected;
 import io.whorl.core.ring.state.ClusterChange.ChangeVerdict;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -264,7 +265,12 @@ public final class ClusterStateDraft {
     }
 
     Optional<Member> member(NodeId node) {
-        return members.stream().filter(member -> member.id().equals(node)).findFirst();
+        for (Member member : members) {
+            if (member.id().equals(node)) {
+                return Optional.of(member);
+            }
+        }
+        return Optional.empty();
     }
 
     String zoneOf(NodeId node) {
@@ -289,7 +295,12 @@ public final class ClusterStateDraft {
     }
 
     Optional<Move> move(int partition) {
-        return moves.stream().filter(move -> move.partition() == partition).findFirst();
+        for (Move move : moves) {
+            if (move.partition() == partition) {
+                return Optional.of(move);
+            }
+        }
+        return Optional.empty();
     }
 
     /** Returns the number of slots that a bucket has in a partition, provided that the cluster has enough members. */
@@ -304,11 +315,16 @@ public final class ClusterStateDraft {
 
     /** Returns the distinct slot counts of all buckets in a partition, in ascending order. */
     int[] distinctSlotCounts(int partition) {
-        return buckets.stream()
-                .mapToInt(bucket -> slotCount(bucket, partition))
-                .sorted()
-                .distinct()
-                .toArray();
+        // No stream: every epoch of a rebalancing calls this for every partition.
+        BitSet counts = new BitSet();
+        for (BucketDefinition bucket : buckets) {
+            counts.set(slotCount(bucket, partition));
+        }
+        int[] ascending = new int[counts.cardinality()];
+        for (int i = 0; i < ascending.length; i++) {
+            ascending[i] = counts.nextSetBit(i == 0 ? 0 : ascending[i - 1] + 1);
+        }
+        return ascending;
     }
 
     static ChangeRejected rejected(ClusterChange.RejectionCategory category, String reason) {

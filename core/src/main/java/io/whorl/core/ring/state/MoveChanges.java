@@ -104,13 +104,13 @@ final class MoveChanges {
 
     /** Returns the next move of a partition, or empty if it needs none or the move cannot start yet. */
     Optional<Move> next(int partition) {
-        if (draft.move(partition).isPresent()) {
-            return Optional.empty();
-        }
         List<NodeId> list = draft.preferenceLists.get(partition);
         Optional<ListStep> step = nextStep(partition);
         Optional<Move> move = step.isPresent() ? move(partition, list, step.get()) : resize(partition, list);
-        if (move.isPresent() && move.get().phase() == MovePhase.EXCLUDED && hasLostAllReplicas(partition)) {
+        if (move.isEmpty() || draft.move(partition).isPresent()) {
+            return Optional.empty();
+        }
+        if (move.get().phase() == MovePhase.EXCLUDED && hasLostAllReplicas(partition)) {
             // Former replicas wait for a replica node to hand their data to, so this move must not wait for them.
             return move;
         }
@@ -120,12 +120,11 @@ final class MoveChanges {
     }
 
     private Optional<ListStep> nextStep(int partition) {
-        return draft.target.flatMap(target -> new PreferenceListSteps(
-                        draft.preferenceLists.get(partition),
-                        target.preferenceList(partition),
-                        draft.distinctSlotCounts(partition),
-                        draft::zoneOf)
-                .next());
+        List<NodeId> list = draft.preferenceLists.get(partition);
+        List<NodeId> target = draft.target.isPresent() ? draft.target.get().preferenceList(partition) : list;
+        return list.equals(target)
+                ? Optional.empty()
+                : new PreferenceListSteps(list, target, draft.distinctSlotCounts(partition), draft::zoneOf).next();
     }
 
     /** Returns true if all replica nodes of the bucket with the smallest N have been removed. */
@@ -341,6 +340,9 @@ final class MoveChanges {
         boolean reached = draft.moves.stream().allMatch(move -> move.bucket() != 0);
         for (int partition = 0; partition < draft.preferenceLists.size() && draft.target.isPresent(); partition++) {
             List<NodeId> target = draft.target.get().preferenceList(partition);
+            if (draft.preferenceLists.get(partition).equals(target)) {
+                continue;
+            }
             if (draft.move(partition).isEmpty()
                     && nextStep(partition).orElse(null) instanceof PreferenceListSteps.FreeStep free) {
                 draft.preferenceLists.set(partition, free.list());

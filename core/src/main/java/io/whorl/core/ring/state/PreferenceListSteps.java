@@ -2,10 +2,8 @@ package io.whorl.core.ring.state;
 
 import io.whorl.core.ring.NodeId;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -62,12 +60,12 @@ final class PreferenceListSteps {
             return Optional.empty();
         }
         for (int n : slotCounts) {
-            Set<NodeId> surplus = difference(list, target, n);
-            Set<NodeId> missing = difference(target, list, n);
+            List<NodeId> surplus = difference(list, target, n);
+            List<NodeId> missing = difference(target, list, n);
             if (!surplus.isEmpty() && !missing.isEmpty()) {
                 return Optional.of(withinZone(exchange(surplus, missing)));
             } else if (!missing.isEmpty()) {
-                return Optional.of(new AddStep(missing.iterator().next()));
+                return Optional.of(new AddStep(missing.get(0)));
             } else if (!surplus.isEmpty()) {
                 return Optional.of(remove(surplus));
             }
@@ -75,13 +73,18 @@ final class PreferenceListSteps {
         return Optional.of(new FreeStep(target));
     }
 
-    private static Set<NodeId> difference(List<NodeId> first, List<NodeId> second, int n) {
-        Set<NodeId> difference = new LinkedHashSet<>(first.subList(0, Math.min(n, first.size())));
-        second.subList(0, Math.min(n, second.size())).forEach(difference::remove);
+    private static List<NodeId> difference(List<NodeId> first, List<NodeId> second, int n) {
+        List<NodeId> difference = new ArrayList<>(1);
+        for (int rank = 0; rank < Math.min(n, first.size()); rank++) {
+            int otherRank = second.indexOf(first.get(rank));
+            if (otherRank < 0 || otherRank >= n) {
+                difference.add(first.get(rank));
+            }
+        }
         return difference;
     }
 
-    private ReplaceStep exchange(Set<NodeId> surplus, Set<NodeId> missing) {
+    private ReplaceStep exchange(List<NodeId> surplus, List<NodeId> missing) {
         ReplaceStep best = null;
         int fewest = Integer.MAX_VALUE;
         for (NodeId outgoing : surplus) {
@@ -131,11 +134,11 @@ final class PreferenceListSteps {
      * Returns a step that moves a surplus node to the end of the list and removes it. The list already contains every
      * node of the target.
      */
-    private ListStep remove(Set<NodeId> surplus) {
+    private ListStep remove(List<NodeId> surplus) {
         List<NodeId> ordered = new ArrayList<>(list);
         NodeId last = ordered.get(ordered.size() - 1);
         if (target.contains(last)) {
-            NodeId leaving = surplus.iterator().next();
+            NodeId leaving = surplus.get(0);
             ordered.set(ordered.indexOf(leaving), last);
             ordered.set(ordered.size() - 1, leaving);
         }

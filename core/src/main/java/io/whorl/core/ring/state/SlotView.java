@@ -107,13 +107,12 @@ final class SlotView {
     }
 
     private boolean isLost(NodeId node) {
-        return state.member(node)
-                .filter(member -> member.status() == Member.MembershipStatus.REMOVED)
-                .isPresent();
+        Member member = state.findMember(node);
+        return member != null && member.status() == Member.MembershipStatus.REMOVED;
     }
 
     List<NodeId> fallbacks() {
-        Set<NodeId> writers = new LinkedHashSet<>(slots().writers());
+        List<NodeId> writers = slots().writers();
         List<NodeId> fallbacks = new ArrayList<>();
         for (NodeId node : list.subList(ownedSlots, list.size())) {
             boolean active = state.member(node)
@@ -127,8 +126,7 @@ final class SlotView {
     }
 
     List<NodeId> replicaNodes() {
-        Set<NodeId> nodes = new LinkedHashSet<>();
-        slots().nodes().forEach(nodes::add);
+        Set<NodeId> nodes = new LinkedHashSet<>(slots().writers());
         for (FormerReplica former : layout.formerReplicas()) {
             if (former.partition() == partition && former.appliesTo(bucket.number(), slotCount)) {
                 nodes.add(former.node());

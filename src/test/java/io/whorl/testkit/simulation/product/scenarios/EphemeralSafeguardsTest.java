@@ -10,6 +10,7 @@ import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.internal.HostOptions;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
@@ -17,6 +18,7 @@ import io.whorl.testkit.simulation.product.World;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +50,25 @@ class EphemeralSafeguardsTest {
             cluster.node(platform.start().index()).awaitReady();
 
             assertThat(world.now() - startedAt).isGreaterThan(2 * START_TIMEOUT.toNanos());
+        });
+    }
+
+    @Test
+    void writes_into_empty_replicas_do_not_delay_readiness() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config.with(NodeOptions.PARTITIONS, 256));
+            Bucket<String, byte[]> carts = cluster.anyNode().bucket("carts", Codec.utf8(), Codec.bytes());
+            CompletableFuture<?> ready =
+                    cluster.node(platform.start().index()).ready().toCompletableFuture();
+            int putsWhileStable = 0;
+
+            for (int i = 0; !ready.isDone(); i++) {
+                carts.put("key-" + i, new byte[1]);
+                world.sleep(Duration.ofMillis(100));
+                putsWhileStable = RebalanceProgress.isStable(state()) ? putsWhileStable + 1 : 0;
+            }
+
+            assertThat(putsWhileStable).isLessThan(100);
         });
     }
 
