@@ -51,7 +51,7 @@ final class KeySlotsCache {
         int end = Math.min(first + PARTITIONS_PER_MISS, state.ring().partitions());
         for (int partition = first; partition < end; partition++) {
             ReplicaId neighbour = new ReplicaId(id.bucket(), partition);
-            byReplica.put(neighbour, intern(id.bucket(), derive(neighbour, assumed)));
+            byReplica.put(neighbour, intern(neighbour, assumed));
         }
         return Objects.requireNonNull(byReplica.get(id), "the partition does not exist");
     }
@@ -60,7 +60,16 @@ final class KeySlotsCache {
         return isLocal ? KeySlots.local(state, id, assumed, zone) : KeySlots.of(state, id, assumed, zone);
     }
 
-    private KeySlots intern(long bucket, KeySlots slots) {
+    private KeySlots intern(ReplicaId id, BucketDefinition assumed) {
+        long bucket = id.bucket();
+        if (!isLocal
+                && state.layout().move(id.partition()).isEmpty()
+                && state.layout().resizes().isEmpty()) {
+            // The preference list alone then determines the slots.
+            return interned.computeIfAbsent(
+                    List.of(bucket, state.ring().preferenceList(id.partition())), absent -> derive(id, assumed));
+        }
+        KeySlots slots = derive(id, assumed);
         return interned.computeIfAbsent(List.of(bucket, slots.slots(), slots.fallbacks()), absent -> slots);
     }
 }

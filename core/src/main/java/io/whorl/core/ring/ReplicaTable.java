@@ -1,10 +1,10 @@
 package io.whorl.core.ring;
 
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -16,7 +16,7 @@ import java.util.TreeSet;
  */
 public final class ReplicaTable<T> {
 
-    private final Map<Long, BucketRow> rows = new TreeMap<>();
+    private final Map<Long, BucketRow> rows = new LinkedHashMap<>();
 
     /** The row of the bucket that was looked up last, or null. */
     private BucketRow last;

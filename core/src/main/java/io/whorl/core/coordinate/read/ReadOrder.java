@@ -20,9 +20,13 @@ final class ReadOrder {
     static void sort(ShardContext shard, List<NodeId> candidates, int count, int partition) {
         int selfIndex = candidates.indexOf(shard.self());
         boolean includesSelf = selfIndex >= 0 && selfIndex < count;
+        if (includesSelf) {
+            candidates.add(0, candidates.remove(selfIndex));
+        }
+        int first = includesSelf ? 1 : 0;
         // An insertion sort, which is stable and sorts a part of a list in place.
-        for (int i = 1; i < count; i++) {
-            for (int j = i; j > 0 && isNearer(shard, candidates.get(j), candidates.get(j - 1), includesSelf); j--) {
+        for (int i = first + 1; i < count; i++) {
+            for (int j = i; j > first && isNearer(shard, candidates.get(j), candidates.get(j - 1), includesSelf); j--) {
                 Collections.swap(candidates, j, j - 1);
             }
         }
@@ -38,9 +42,7 @@ final class ReadOrder {
     }
 
     private static int rank(ShardContext shard, NodeId node) {
-        if (node.equals(shard.self())) {
-            return 0;
-        }
-        return shard.state().zoneOf(node).equals(shard.zone()) ? 1 : 2;
+
+        return shard.state().zoneOf(node).equals(shard.zone()) ? 0 : 1;
     }
 }

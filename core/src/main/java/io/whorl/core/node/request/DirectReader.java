@@ -203,6 +203,11 @@ public final class DirectReader {
         if (before == null || before.state != knownState || before.stopped.get(partition)) {
             return false;
         }
+        if (options.quorum() == 0
+                && knownState.ring().preferenceList(partition).size() > 1
+                && knownState.bucket(assumed.number()).orElse(assumed).options().readQuorum() > 1) {
+            return false; // the usual case, which needs no permission to be computed and kept
+        }
         ReplicaEntry entry = entry(assumed.number(), partition);
         ReadPermission permission = entry == null ? null : permission(entry, knownState, assumed.number(), partition);
         if (permission == null || !permission.allows(assumed, options.quorum())) {
