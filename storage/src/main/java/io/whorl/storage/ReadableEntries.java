@@ -5,6 +5,7 @@ import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.store.StoredReplicas;
 import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.version.ByteKey;
 import io.whorl.storage.files.KeySpan;
 import io.whorl.storage.files.SkippingScan;
 import io.whorl.storage.files.TableFile;
@@ -104,7 +105,8 @@ final class ReadableEntries {
         }
         for (ReplicaId replica : replicas) {
             byte[] prefix = ReplicaKeys.replica(replica);
-            if (!span.intersect(new KeySpan(prefix, ReplicaKeys.end(prefix))).isEmpty()) {
+            if (!span.intersect(new KeySpan(prefix, ByteKey.endOfPrefix(prefix)))
+                    .isEmpty()) {
                 affected.add(replica);
             }
         }

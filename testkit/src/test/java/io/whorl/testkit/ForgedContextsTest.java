@@ -74,8 +74,11 @@ class ForgedContextsTest {
                 }),
                 forgery(
                         "an actor retirement that never happened",
-                        dots -> dots.join(
-                                DotSet.ofRetired(RetiredIncarnations.none().with(Long.MAX_VALUE - 1, List.of(99L))))));
+                        dots -> dots.join(DotSet.ofRetired(
+                                RetiredIncarnations.none()
+                                        .with(Long.MAX_VALUE - 1, List.of(99L))
+                                        .latestNumber(),
+                                RetiredIncarnations.none().with(Long.MAX_VALUE - 1, List.of(99L))))));
     }
 
     private static Arguments forgery(String name, UnaryOperator<DotSet> change) {

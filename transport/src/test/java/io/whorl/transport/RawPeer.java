@@ -3,6 +3,7 @@ package io.whorl.transport;
 import io.whorl.core.message.handshake.Hello;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.support.Waits;
 import io.whorl.transport.codec.HandshakeCodec;
@@ -34,7 +35,22 @@ public final class RawPeer implements AutoCloseable {
     }
 
     public static Hello hello(long node, String cluster) {
-        return new Hello(cluster, Optional.of(new ClusterId(1)), new NodeId(node), 99, 0, new Address("127.0.0.1", 1));
+        return new Hello(
+                cluster,
+                Optional.of(new ClusterId(1)),
+                new NodeId(node),
+                99,
+                0,
+                new Address("127.0.0.1", 1),
+                0,
+                Optional.empty(),
+                ClusterLevel.LATEST,
+                true,
+                false,
+                0,
+                0,
+                false,
+                false);
     }
 
     public static byte[] frame(int kind, byte... body) {

@@ -11,6 +11,7 @@ import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType
 import io.whorl.core.message.handshake.Hello;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.spi.Transport.SendResult;
@@ -131,7 +132,22 @@ public class RecordingNode implements Transport.Sink, AutoCloseable {
 
     @Override
     public Hello hello() {
-        return new Hello(clusterName, Optional.of(new ClusterId(1)), id, incarnation, 0, transport.address());
+        return new Hello(
+                clusterName,
+                Optional.of(new ClusterId(1)),
+                id,
+                incarnation,
+                0,
+                transport.address(),
+                0,
+                Optional.empty(),
+                ClusterLevel.LATEST,
+                true,
+                false,
+                0,
+                0,
+                false,
+                false);
     }
 
     @Override

@@ -59,11 +59,7 @@ public final class RequestFailures {
         if (!(unavailable instanceof GeneralFailure general) || !shard.isQuarantined(params.replicaId())) {
             return unavailable;
         }
-        return new GeneralFailure(
-                general.kind(),
-                general.outcome(),
-                general.responded(),
-                general.required(),
+        return general.withDetail(
                 "node " + shard.self() + " has quarantined its damaged replica of partition "
                         + params.replicaId().partition()
                         + ", and too few other replicas can be reached for a quorum of " + general.required()

@@ -45,42 +45,23 @@ public record RequestParameters(
         ForwardOrigin origin,
         long beginBy) {
 
-    /** Creates the parameters of a request that has no {@link #origin} and no {@link #beginBy}. */
+    /** Creates the parameters of a read, or of a write that is as durable as its bucket. They have no origin. */
     public RequestParameters(
-            ReplicaId replicaId,
+            ReplicaId id,
             BucketDefinition bucket,
             byte[] key,
             int quorum,
             boolean strict,
             boolean allowsSingleReplica,
             int zones,
-            long deadlineNanos,
-            boolean synced) {
-        this(
-                replicaId,
-                bucket,
-                key,
-                quorum,
-                strict,
-                allowsSingleReplica,
-                zones,
-                deadlineNanos,
-                synced,
-                null,
-                DeadlineClock.NONE);
+            long deadline) {
+        this(id, bucket, key, quorum, strict, allowsSingleReplica, zones, deadline, false, null, DeadlineClock.NONE);
     }
 
-    /** Creates the parameters of a read, or of a write that is as durable as its bucket. */
-    public RequestParameters(
-            ReplicaId replicaId,
-            BucketDefinition bucket,
-            byte[] key,
-            int quorum,
-            boolean strict,
-            boolean allowsSingleReplica,
-            int zones,
-            long deadlineNanos) {
-        this(replicaId, bucket, key, quorum, strict, allowsSingleReplica, zones, deadlineNanos, false);
+    /** Returns the parameters of a node's own request for a strict quorum that is never lowered. */
+    public static RequestParameters ofReplicas(
+            ReplicaId id, BucketDefinition bucket, byte[] key, int quorum, long deadline) {
+        return new RequestParameters(id, bucket, key, quorum, true, false, 1, deadline);
     }
 
     /**
@@ -88,49 +69,28 @@ public record RequestParameters(
      * fallback nodes.
      */
     public RequestParameters withoutFallbacks() {
-        return new RequestParameters(
-                replicaId, bucket, key, quorum, true, allowsSingleReplica, zones, deadlineNanos, synced, null, beginBy);
+        return with(replicaId, key, true, null, beginBy);
     }
 
     /** Returns these parameters with the given origin, which may be null. */
     public RequestParameters withOrigin(ForwardOrigin other) {
-        return other == origin
-                ? this
-                : new RequestParameters(
-                        replicaId,
-                        bucket,
-                        key,
-                        quorum,
-                        strict,
-                        allowsSingleReplica,
-                        zones,
-                        deadlineNanos,
-                        synced,
-                        other,
-                        beginBy);
+        return other == origin ? this : with(replicaId, key, strict, other, beginBy);
     }
 
     /** Returns these parameters for another key of the partition, without an origin. */
     public RequestParameters withKey(byte[] other) {
-        return new RequestParameters(
-                replicaId,
-                bucket,
-                other,
-                quorum,
-                strict,
-                allowsSingleReplica,
-                zones,
-                deadlineNanos,
-                synced,
-                null,
-                beginBy);
+        return with(replicaId, other, strict, null, beginBy);
     }
 
     /** Returns these parameters for another partition of the bucket. */
     public RequestParameters inPartition(int partition) {
         ReplicaId other = new ReplicaId(replicaId.bucket(), partition);
+        return with(other, key, strict, null, DeadlineClock.NONE);
+    }
+
+    private RequestParameters with(ReplicaId id, byte[] key, boolean strict, ForwardOrigin origin, long beginBy) {
         return new RequestParameters(
-                other, bucket, key, quorum, strict, allowsSingleReplica, zones, deadlineNanos, synced);
+                id, bucket, key, quorum, strict, allowsSingleReplica, zones, deadlineNanos, synced, origin, beginBy);
     }
 
     /** Returns true if only the slots in this node's zone count. Such a request is always strict. */
@@ -250,8 +210,7 @@ public record RequestParameters(
 
     /** Returns the failure to report if the bucket was dropped; empty while the bucket exists. */
     public Optional<Failure> checkDropped(ClusterState state) {
-        return replicaId.bucket() <= state.epoch()
-                        && state.bucket(replicaId.bucket()).isEmpty()
+        return state.wasDropped(replicaId.bucket())
                 ? Optional.of(RequestFailures.bucketMismatch("bucket '" + bucket.name() + "' (number "
                         + replicaId.bucket() + ") was dropped with all its data; create it again to reuse its name"))
                 : Optional.empty();

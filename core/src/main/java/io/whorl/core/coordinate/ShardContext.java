@@ -76,6 +76,7 @@ public final class ShardContext implements ReplicaContext {
     private final RequestTable requests;
     private final ReplicationLagThrottle lagThrottle;
     private final BiConsumer<NodeId, ReplicaId> onMissedWrite;
+    private final Runnable onQuarantine;
     private final HeldForwards heldForwards = new HeldForwards(this);
     private final List<NodeId> selfOnly;
     private final SiblingThrottle siblingThrottle = new SiblingThrottle();
@@ -98,7 +99,8 @@ public final class ShardContext implements ReplicaContext {
             RequestTable requests,
             ReplicationLagThrottle lagThrottle,
             ReadRepairFilter readRepairFilter,
-            BiConsumer<NodeId, ReplicaId> onMissedWrite) {
+            BiConsumer<NodeId, ReplicaId> onMissedWrite,
+            Runnable onQuarantine) {
         this.node = node;
         this.selfOnly = List.of(node.self);
         this.lane = lane;
@@ -107,6 +109,7 @@ public final class ShardContext implements ReplicaContext {
         this.lagThrottle = lagThrottle;
         this.readRepairFilter = readRepairFilter;
         this.onMissedWrite = onMissedWrite;
+        this.onQuarantine = onQuarantine;
     }
 
     /** Returns the requests in flight. */
@@ -285,6 +288,16 @@ public final class ShardContext implements ReplicaContext {
     @Override
     public Optional<Replica> replica(ReplicaId id) {
         return storage.replicas.serving(id);
+    }
+
+    /** Returns all replicas of the lane, including those that do not serve requests. */
+    public ReplicaRegistry replicas() {
+        return storage.replicas;
+    }
+
+    /** Called when a replica cannot be read. Starts its recovery. */
+    public void onQuarantine() {
+        onQuarantine.run();
     }
 
     /** Returns true if this node's replica has found unreadable data, and is not rebuilt yet. */

@@ -60,23 +60,6 @@ final class HintKeys {
                 .array();
     }
 
-    /** Returns the first key after all keys with the prefix, or null if there is none. */
-    static byte[] end(byte[] prefix) {
-        for (int i = prefix.length - 1; i >= 0; i--) {
-            if (prefix[i] != (byte) 0xff) {
-                byte[] end = Arrays.copyOf(prefix, i + 1);
-                end[i]++;
-                return end;
-            }
-        }
-        return null;
-    }
-
-    /** Returns the immediate successor of a key. */
-    static byte[] after(byte[] key) {
-        return Arrays.copyOf(key, key.length + 1);
-    }
-
     private static ByteBuffer put(ByteBuffer bytes, NodeId target, ReplicaId replica) {
         return bytes.putLong(target.value()).putLong(replica.bucket()).putInt(replica.partition());
     }

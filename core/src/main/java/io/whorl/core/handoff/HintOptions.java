@@ -36,11 +36,6 @@ public record HintOptions(long bytesPerTarget, long bytes, long interval, long d
         return new HintOptions(maxBytesPerTarget, maxBytes, interval, delay, batchBytes);
     }
 
-    /** Returns a copy with the given batch size. */
-    public HintOptions withBatchBytes(int maxBatchBytes) {
-        return new HintOptions(bytesPerTarget, bytes, interval, delay, maxBatchBytes);
-    }
-
     private static void requirePositive(long value, String name) {
         if (value <= 0) {
             throw new IllegalArgumentException(name + " must be positive, but was " + value);

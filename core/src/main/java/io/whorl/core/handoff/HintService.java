@@ -23,6 +23,7 @@ import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 
 /**
@@ -81,11 +82,7 @@ public final class HintService {
         });
     }
 
-    private interface BucketTask {
-        void run(BucketDefinition bucket);
-    }
-
-    private void validateAndRun(Delivery delivery, PeerRequest request, BucketTask work) {
+    private void validateAndRun(Delivery delivery, PeerRequest request, Consumer<BucketDefinition> work) {
         Optional<BucketDefinition> bucket =
                 shard.state().bucket(request.replica().bucket());
         if (bucket.isEmpty()) {
@@ -99,7 +96,7 @@ public final class HintService {
             reject(delivery, request, RejectionReason.BUCKET_MISMATCH, detail);
             return;
         }
-        StorageFailure.run(() -> work.run(bucket.get()), failure -> {
+        StorageFailure.run(() -> work.accept(bucket.get()), failure -> {
             reject(delivery, request, failure.rejectionReason(), failure.message());
             if (failure.isQuarantine()) {
                 throw failure.cause();
@@ -117,7 +114,7 @@ public final class HintService {
             reject(delivery, keep, RejectionReason.NOT_A_HOLDER, detail);
             return;
         }
-        if (isLeaving()) {
+        if (shard.state().has(shard.self(), Member.MembershipStatus.LEAVING)) {
             // A leaving node may have delivered its last hint already, and the cluster would not wait for a new one.
             String detail = "node " + shard.self() + " is leaving the cluster";
             reject(delivery, keep, RejectionReason.CLOSING, detail);
@@ -138,13 +135,6 @@ public final class HintService {
         } else {
             shard.respond(delivery, acknowledge);
         }
-    }
-
-    private boolean isLeaving() {
-        return shard.state()
-                .member(shard.self())
-                .filter(member -> member.status() == Member.MembershipStatus.LEAVING)
-                .isPresent();
     }
 
     private void mergeHints(Delivery delivery, BucketDefinition bucket, HintMessage.HandoffRequest handOver) {

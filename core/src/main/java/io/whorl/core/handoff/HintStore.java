@@ -249,12 +249,8 @@ public final class HintStore {
 
     /** Forgets the fallback actor's counters in dropped buckets, and removes their hints unless the disk is full. */
     void removeDropped(ClusterState state) {
-        counters.keySet().removeIf(id -> isDropped(state, id));
+        counters.keySet().removeIf(id -> state.wasDropped(id.bucket()));
         stored.counts().targets().forEach(target -> removeDropped(state, target));
-    }
-
-    private static boolean isDropped(ClusterState state, ReplicaId id) {
-        return id.bucket() <= state.epoch() && state.bucket(id.bucket()).isEmpty();
     }
 
     /** Removes a target's hints of dropped buckets, unless the disk is full. */
@@ -262,7 +258,7 @@ public final class HintStore {
         Optional<ReplicaId> next = stored.counts().next(target, null);
         while (next.isPresent()) {
             ReplicaId id = next.get();
-            if (isDropped(state, id)) {
+            if (state.wasDropped(id.bucket())) {
                 stored.removeAll(target, id);
             }
             next = stored.counts().next(target, id);

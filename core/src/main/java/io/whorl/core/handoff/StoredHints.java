@@ -15,6 +15,7 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
@@ -127,7 +128,7 @@ final class StoredHints {
                 NodeId target = HintKeys.targetOf(storageKey);
                 ReplicaId id = HintKeys.replicaOf(storageKey);
                 if (!partitions.test(id.partition())) {
-                    return HintKeys.end(HintKeys.prefix(target, id));
+                    return ByteKey.endOfPrefix(HintKeys.prefix(target, id));
                 }
                 visitor.accept(storageKey, cursor.value());
             }
@@ -289,7 +290,7 @@ final class StoredHints {
         byte[] prefix = HintKeys.prefix(target, id);
         WriteBatch batch = new WriteBatch();
         List<RemovedHint> removed = new ArrayList<>();
-        try (StorageEngine.Cursor cursor = storage.scan(Space.HINTS, prefix, HintKeys.end(prefix))) {
+        try (StorageEngine.Cursor cursor = storage.scan(Space.HINTS, prefix, ByteKey.endOfPrefix(prefix))) {
             while (cursor.next()) {
                 byte[] storageKey = cursor.key();
                 boolean readable = decode(storageKey, cursor.value()).isPresent();
@@ -323,10 +324,10 @@ final class StoredHints {
      */
     HintBatch batch(NodeId target, ReplicaId id, byte[] after, int maxBytes) {
         byte[] prefix = HintKeys.prefix(target, id);
-        byte[] from = after == null ? prefix : HintKeys.after(HintKeys.hint(target, id, after));
+        byte[] from = after == null ? prefix : ByteKey.after(HintKeys.hint(target, id, after));
         List<Hint> hints = new ArrayList<>();
         long batchBytes = 0;
-        try (StorageEngine.Cursor cursor = storage.scan(Space.HINTS, from, HintKeys.end(prefix))) {
+        try (StorageEngine.Cursor cursor = storage.scan(Space.HINTS, from, ByteKey.endOfPrefix(prefix))) {
             while (cursor.next()) {
                 byte[] storageKey = cursor.key();
                 byte[] stored = cursor.value();

@@ -28,14 +28,9 @@ public sealed interface ClientMessage extends Message permits ClientMessage.Call
     record Call(long request, long timeoutNanos, byte[] body, long fingerprint, long beginBy, boolean blocking)
             implements ClientMessage {
 
-        /** Creates a call that states only its timeout. */
-        public Call(long request, long timeoutNanos, byte[] body, long fingerprint) {
-            this(request, timeoutNanos, body, fingerprint, 0, false);
-        }
-
         /** Creates a call that concerns no particular bucket. */
         public Call(long request, long timeoutNanos, byte[] body) {
-            this(request, timeoutNanos, body, 0);
+            this(request, timeoutNanos, body, 0, 0, false);
         }
 
         /** Returns true if the call only asks for an empty response once each lane has run. Needs a member with level 9. */

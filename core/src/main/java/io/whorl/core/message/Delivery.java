@@ -55,10 +55,7 @@ public record Delivery(DeliverySource source, Envelope envelope) {
 
     /** Returns a delivery with the same origin and arrival time, and the given message. */
     public Delivery withMessage(Message other) {
-        return other == message()
-                ? this
-                : new Delivery(
-                        source, new Envelope(envelope.toIncarnation(), epoch(), asOf(), envelope.instant(), other));
+        return other == message() ? this : new Delivery(source, envelope.withMessage(other));
     }
 
     /** Returns true if the request's timeout has elapsed, so that the requester has stopped waiting for a response. */

@@ -81,11 +81,6 @@ public sealed interface LivenessMessage extends ClusterMessage {
             boolean holdsHints)
             implements LivenessMessage {
 
-        /** Creates a response without a storage position. */
-        public PingAck(long number, long incarnation, List<LivenessUpdate> news, long wallMillis) {
-            this(number, incarnation, news, wallMillis, 0, false);
-        }
-
         /** Returns a copy with the given wall clock time, storage position and hint flag. */
         public PingAck withSenderState(long nowMillis, long storagePosition, boolean hints) {
             return new PingAck(number, incarnation, updates, nowMillis, storagePosition, hints);

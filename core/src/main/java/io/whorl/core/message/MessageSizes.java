@@ -17,12 +17,7 @@ final class MessageSizes {
     private MessageSizes() {}
 
     static long of(Record record) {
-        long bytes = 0;
-        for (int i = 0; i < record.siblings().size(); i++) {
-            Sibling sibling = record.siblings().get(i);
-            bytes += SIBLING + (sibling.value() == null ? 0 : sibling.value().length);
-        }
-        return bytes;
+        return SIBLING * record.siblings().size() + Sibling.valueBytes(record.siblings());
     }
 
     static long of(List<ReplicaMessage.KeyedRecord> entries) {

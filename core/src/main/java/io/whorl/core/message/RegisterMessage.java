@@ -132,7 +132,12 @@ public sealed interface RegisterMessage extends Message {
     }
 
     /** A register in a listing: its key, and its record without the value. */
-    record ListedRegister(byte[] key, Term term, long version, boolean removed, RegisterAttributes attributes) {}
+    record ListedRegister(byte[] key, Term term, long version, boolean removed, RegisterAttributes attributes) {
+        /** Returns true if the other copy, which may be null, has the same version in the same term. */
+        public boolean isSameAs(ListedRegister other) {
+            return other != null && version == other.version && term.equals(other.term);
+        }
+    }
 
     /** The operations that a caller can perform on a register. */
     enum RegisterOperationType {

@@ -168,16 +168,13 @@ public final class Node implements Gateway, ShutdownControl {
 
     /** Returns true if every member has reported within this time that it holds no hints. Can be called on any thread. */
     public boolean haveAllReportedNoHints(long maxAgeNanos) {
-        return liveness.hintReports()
-                .haveAllReportedNone(maxAgeNanos, context.ports().cluster().nanoTime());
+        return liveness.hintReports().haveAllReportedNone(maxAgeNanos, context.now());
     }
 
     @Override
     public boolean doAllSupportCrossZoneWrites() {
-        int level = ClusterLevel.CROSS_ZONE_WRITES;
-        return state().filter(state -> state.level() >= level
-                        || state.members().stream().allMatch(member -> outbox.supportsLevel(member.id(), level)))
-                .isPresent();
+        ClusterState state = context.newestState();
+        return state != null && outbox.doAllSupport(state, ClusterLevel.CROSS_ZONE_WRITES);
     }
 
     @Override

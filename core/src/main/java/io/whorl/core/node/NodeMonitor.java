@@ -17,7 +17,6 @@ import io.whorl.core.node.shard.LaneStatus;
 import io.whorl.core.node.shard.ReplicaSnapshot;
 import io.whorl.core.node.shard.ShardGroup;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.state.ClusterChange;
@@ -117,9 +116,7 @@ public final class NodeMonitor {
     }
 
     public boolean areAllMembersReachable(ClusterState state) {
-        return state.members().stream()
-                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
-                .allMatch(member -> isReachable(member.id()));
+        return state.unremovedIds().stream().allMatch(this::isReachable);
     }
 
     /** Returns the liveness of every other member, ordered by id; empty until the node belongs to a cluster. */

@@ -13,8 +13,8 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
+import io.whorl.core.version.ByteKey;
 import java.util.ArrayDeque;
-import java.util.Arrays;
 import java.util.Deque;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -76,7 +76,7 @@ public final class ReplicaReadCheck {
             RegisterRange range = new RegisterRange(NO_KEY, key, KEYS_PER_PAGE, true);
             read(bucket, new KeyRequest.RegisterScanRequest(partition, range), RegisterPage::upTo);
         } else {
-            byte[] from = key.length == 0 ? key : Arrays.copyOf(key, key.length + 1);
+            byte[] from = key.length == 0 ? key : ByteKey.after(key);
             ScanRange range = new ScanRange(from, null, KEYS_PER_PAGE, true);
             read(bucket, new KeyRequest.ScanRequest(partition, range), ScanResult::upTo);
         }

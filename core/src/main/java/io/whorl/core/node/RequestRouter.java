@@ -39,7 +39,7 @@ final class RequestRouter {
     private final ShardGroup shards;
     private final MemoryAccount memory;
     private final ChangeSubmitter changes;
-    private final ConnectionTable connections;
+    private final Outbox outbox;
     /** By lane. */
     private final List<ConnectionWait> connectionWaits;
 
@@ -49,7 +49,7 @@ final class RequestRouter {
             ChangeSubmitter changes,
             ConnectionTable connections,
             Outbox outbox) {
-        this.connections = connections;
+        this.outbox = outbox;
         this.context = context;
         this.shards = shards;
         this.memory = context.options().find(NodeOptions.MEMORY_ACCOUNT).orElseGet(MemoryAccount::unlimited);
@@ -117,7 +117,7 @@ final class RequestRouter {
             CandidateRequest request,
             CoordinatorOptions options,
             Callback<List<CandidatePage>> callback) {
-        if (request.index() == null && !doAllSupportIndexes(state)) {
+        if (request.index() == null && !outbox.doAllSupport(state, ClusterLevel.INDEXES)) {
             callback.onFailure(Failure.of(
                     FailureType.CHANGE_REFUSED,
                     Outcome.NOT_APPLIED,
@@ -138,14 +138,6 @@ final class RequestRouter {
                     options,
                     gathering);
         }
-    }
-
-    private boolean doAllSupportIndexes(ClusterState state) {
-        return state.level() >= ClusterLevel.INDEXES
-                || (context.options().get(NodeOptions.LEVEL) >= ClusterLevel.INDEXES
-                        && state.members().stream()
-                                .allMatch(member -> member.id().equals(context.id())
-                                        || connections.level(member.id()).orElse(0) >= ClusterLevel.INDEXES));
     }
 
     /** @param state null while this node belongs to no cluster */

@@ -124,7 +124,7 @@ final class TransportListener implements Transport.Sink {
                 .or(() -> membershipHost.identityGuard().checkHandshake(peer, reachedAt))
                 .or(() -> membershipHost.rollbackGuard().checkHandshake(peer));
         if (rejection.isEmpty()) {
-            connections.onHandshake(peer, context.ports().cluster().nanoTime());
+            connections.onHandshake(peer, context.now());
             if (peer.clock() == DeadlineClock.NONE) {
                 pauses.start();
             }
@@ -235,7 +235,7 @@ final class TransportListener implements Transport.Sink {
         membershipHost.problems().onConnected(peer);
         membershipHost.identityGuard().onConnected(peer, peerIncarnation);
         outbox.monitor().onConnected(peer);
-        connections.onConnected(peer, peerIncarnation, context.ports().cluster().nanoTime());
+        connections.onConnected(peer, peerIncarnation, context.now());
         LOG.debug("Node {} is connected to incarnation {} of node {}", context.id(), peerIncarnation, peer);
         for (Shard shard : shards.all()) {
             shard.afterCommit(() -> shard.onConnected(peer, peerIncarnation));
@@ -302,7 +302,7 @@ final class TransportListener implements Transport.Sink {
         if (context.hasEnded()) {
             return;
         }
-        long now = context.ports().cluster().nanoTime();
+        long now = context.now();
         connections.onMessage(from, now);
         DeliveryBatch batch = new DeliveryBatch(shards, new DeliverySource(from, fromIncarnation, now));
         try {

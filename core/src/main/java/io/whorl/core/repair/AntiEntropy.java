@@ -391,10 +391,9 @@ public final class AntiEntropy {
 
     /** Returns the repair status of each replica with each of its peers, in order. */
     public List<RepairStatus> status() {
-        long now = shard.now();
         return allExchanges()
                 .map(exchange -> exchange.status(
-                        now, hasSummary(exchange.peer(), exchange.replica().id())))
+                        hasSummary(exchange.peer(), exchange.replica().id())))
                 .toList();
     }
 

@@ -18,8 +18,6 @@ public final class CatchUpTracker {
     private boolean verifying;
     private boolean pullEvenIfEqual;
     private boolean behind;
-    private boolean responded;
-    private long respondedAt;
     private long caughtUpAt;
 
     /** Discards the effect of all earlier responses. */
@@ -56,16 +54,6 @@ public final class CatchUpTracker {
 
     boolean isVerifying() {
         return verifying;
-    }
-
-    /** Returns the nanoseconds since the peer's last response, or -1 if it has never responded. */
-    long nanosSinceResponse(long now) {
-        return responded ? now - respondedAt : -1;
-    }
-
-    void onResponse(long now) {
-        responded = true;
-        respondedAt = now;
     }
 
     /** Records how many of the peer's dots the replica lacks. */

@@ -177,14 +177,13 @@ public final class RepairExchange {
     }
 
     /** @param hasSummary whether the peer has reported its complete seen-sets, which leave out an empty one */
-    RepairStatus status(long now, boolean hasSummary) {
+    RepairStatus status(boolean hasSummary) {
         return new RepairStatus(
                 replica.id(),
                 peer,
                 dotsBehind(),
                 dotsAhead(),
                 !marks.peerSeen().isEmpty() || (wasEmptyWhileConnected && hasSummary),
-                catchUp.nanosSinceResponse(now),
                 catchUp.isCaughtUp(),
                 receiver.isOpen(),
                 receiver.keys(),
@@ -277,7 +276,6 @@ public final class RepairExchange {
         if (marks.wasSent()) {
             summaryConfirmed = true;
             if (equal && !catchUp.mustPullEvenIfEqual()) {
-                catchUp.onResponse(shard.now());
                 catchUp.markCaughtUp(replica, shard, shard.now());
             }
         }
@@ -527,7 +525,6 @@ public final class RepairExchange {
         }
         retrying = false;
         phase = ExchangePhase.IDLE;
-        catchUp.onResponse(now);
         return true;
     }
 

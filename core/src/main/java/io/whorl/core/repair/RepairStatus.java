@@ -13,7 +13,6 @@ import io.whorl.core.ring.ReplicaId;
  *     peer has reported
  * @param peerReported whether the peer's current incarnation has reported any dot of this replica, or both
  *     replicas were still empty after the nodes had connected
- * @param nanosSinceExchange the nanoseconds since the peer's last response for this replica, or -1 if there was none
  * @param caughtUp whether this replica has received everything that the peer was known to have, within the current
  *     incarnations of both nodes
  * @param streaming whether a full or partial stream from the peer is open
@@ -26,7 +25,6 @@ public record RepairStatus(
         long behind,
         long ahead,
         boolean peerReported,
-        long nanosSinceExchange,
         boolean caughtUp,
         boolean streaming,
         long streamedKeys,

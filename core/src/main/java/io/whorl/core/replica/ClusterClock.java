@@ -48,12 +48,8 @@ public final class ClusterClock {
     /**
      * @param nanoTime this node's monotonic clock
      * @param wallMillis this node's wall clock
+     * @param skipped the time that a test has skipped, by which this clock is ahead of the members' wall clocks
      */
-    public ClusterClock(LongSupplier nanoTime, LongSupplier wallMillis) {
-        this(nanoTime, wallMillis, SkippedTime.NONE);
-    }
-
-    /** Creates a clock that is ahead of the members' wall clocks by the time that a test has skipped. */
     public ClusterClock(LongSupplier nanoTime, LongSupplier wallMillis, SkippedTime skipped) {
         this.nanoTime = nanoTime;
         this.wallMillis = wallMillis;

@@ -15,11 +15,6 @@ import io.whorl.core.version.Record;
  */
 public record QuorumRecord(Record record, long readAt, boolean isClockKnown, boolean isStorable) {
 
-    /** Creates a result whose record is not to be stored. */
-    public QuorumRecord(Record record, long readAt, boolean isClockKnown) {
-        this(record, readAt, isClockKnown, false);
-    }
-
     /** Returns true if a quorum responded. */
     public boolean isConfirmed() {
         return record != null;

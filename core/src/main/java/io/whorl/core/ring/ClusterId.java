@@ -5,7 +5,7 @@ package io.whorl.core.ring;
  *
  * <p>Two clusters with the same name have different ids. A cluster rejects nodes that present another cluster's id.
  *
- * <p>The text form ({@link #toString()} and {@link #parse(String)}) is sixteen lower-case hexadecimal digits. Ids are
+ * <p>The text form ({@link #toString()}) is sixteen lower-case hexadecimal digits. Ids are
  * ordered as unsigned numbers, which is also the order of their text forms.
  *
  * @param value the 64 bits, not zero
@@ -19,16 +19,6 @@ public record ClusterId(long value) implements Comparable<ClusterId> {
      */
     public ClusterId {
         HexIds.requireNonZero(value, "cluster id");
-    }
-
-    /**
-     * Parses the text form.
-     *
-     * @param text sixteen hexadecimal digits in upper or lower case
-     * @throws IllegalArgumentException if {@code text} has any other form, or is all zeros
-     */
-    public static ClusterId parse(String text) {
-        return new ClusterId(HexIds.parse(text, "cluster id"));
     }
 
     /** Compares the ids as unsigned numbers. */

@@ -36,9 +36,4 @@ public record EffectiveQuorums(int count, int readQuorum, int writeQuorum) {
         return new EffectiveQuorums(
                 count, Math.min(options.readQuorum(), count), Math.min(options.writeQuorum(), count));
     }
-
-    /** Returns a request's own R or W, capped at the number of slots. */
-    public int capped(int quorum) {
-        return Math.min(quorum, count);
-    }
 }

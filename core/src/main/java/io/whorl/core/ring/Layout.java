@@ -77,6 +77,11 @@ public final class Layout {
         return new Layout(ring, Optional.empty(), List.of(), List.of(), List.of(), slotChangeEpochs);
     }
 
+    /** Returns true if slots are moving, or are still to move. */
+    public boolean hasMovesLeft() {
+        return target.isPresent() || !moves.isEmpty() || !resizes.isEmpty();
+    }
+
     private static void require(boolean condition, String expected) {
         if (!condition) {
             throw new IllegalArgumentException("invalid layout; expected " + expected);

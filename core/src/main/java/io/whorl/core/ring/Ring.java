@@ -79,50 +79,11 @@ public final class Ring {
      * @throws IllegalArgumentException if {@code replicas} is below 1
      */
     public List<NodeId> primaries(int partition, int replicas) {
-        List<NodeId> list = preferenceList(partition);
-        return list.subList(0, primaryCount(list, replicas));
-    }
-
-    /**
-     * Returns the fallback nodes of a partition, which accept writes for unavailable primaries.
-     *
-     * @param partition the partition, from 0
-     * @param replicas the bucket's N, at least 1
-     * @return the part of the preference list after the primaries, possibly empty; immutable
-     * @throws IndexOutOfBoundsException if there is no such partition
-     * @throws IllegalArgumentException if {@code replicas} is below 1
-     */
-    public List<NodeId> fallbacks(int partition, int replicas) {
-        List<NodeId> list = preferenceList(partition);
-        return list.subList(primaryCount(list, replicas), list.size());
-    }
-
-    /**
-     * Returns true if a node is one of a partition's primaries.
-     *
-     * @param replicas the bucket's N, at least 1
-     * @throws IndexOutOfBoundsException if there is no such partition
-     * @throws IllegalArgumentException if {@code replicas} is below 1
-     */
-    public boolean isPrimary(NodeId node, int partition, int replicas) {
-        return primaries(partition, replicas).contains(node);
-    }
-
-    /**
-     * Returns the partitions for which a node is a primary, as an immutable list in ascending order.
-     *
-     * @param node any node, even one that is not in the ring
-     * @param replicas the bucket's N, at least 1
-     * @throws IllegalArgumentException if {@code replicas} is below 1
-     */
-    public List<Integer> partitionsOf(NodeId node, int replicas) {
-        List<Integer> owned = new ArrayList<>();
-        for (int partition = 0; partition < partitions(); partition++) {
-            if (isPrimary(node, partition, replicas)) {
-                owned.add(partition);
-            }
+        if (replicas < 1) {
+            throw new IllegalArgumentException("replicas must be at least 1, but was " + replicas);
         }
-        return List.copyOf(owned);
+        List<NodeId> list = preferenceList(partition);
+        return list.subList(0, Math.min(replicas, list.size()));
     }
 
     /** Returns the distinct nodes of all preference lists, ordered by id. */
@@ -130,13 +91,6 @@ public final class Ring {
         Set<NodeId> nodes = new LinkedHashSet<>();
         preferenceLists.forEach(nodes::addAll);
         return nodes.stream().sorted().toList();
-    }
-
-    private static int primaryCount(List<NodeId> list, int replicas) {
-        if (replicas < 1) {
-            throw new IllegalArgumentException("replicas must be at least 1, but was " + replicas);
-        }
-        return Math.min(replicas, list.size());
     }
 
     @Override

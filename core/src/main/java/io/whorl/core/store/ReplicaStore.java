@@ -605,7 +605,7 @@ public final class ReplicaStore {
 
     private void recoverOwnContexts() {
         byte[] prefix = ReplicaKeys.ownContext(id);
-        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ReplicaKeys.end(prefix))) {
+        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ByteKey.endOfPrefix(prefix))) {
             while (cursor.next()) {
                 ByteKey key = new ByteKey(ReplicaKeys.keyOfOwnContext(cursor.key()));
                 StoredValueCodec.openKey(cursor.value());

@@ -11,6 +11,7 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.ChecksumEnvelope;
@@ -97,9 +98,9 @@ public final class StoredRegisters {
      */
     public void forEachAfter(byte[] key, BiPredicate<byte[], RegisterRecord> visitor) {
         byte[] first = ReplicaKeys.register(id, key);
-        byte[] end = ReplicaKeys.end(ReplicaKeys.register(id, new byte[0]));
+        byte[] end = ByteKey.endOfPrefix(ReplicaKeys.register(id, new byte[0]));
         try (StorageEngine.Cursor cursor =
-                storage.scan(Space.META, key.length == 0 ? first : ReplicaKeys.after(first), end)) {
+                storage.scan(Space.META, key.length == 0 ? first : ByteKey.after(first), end)) {
             boolean more = true;
             while (more && cursor.next()) {
                 more = visitor.test(ReplicaKeys.keyOfRegister(cursor.key()), decodeRecord(cursor.value()));

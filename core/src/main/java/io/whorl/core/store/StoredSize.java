@@ -3,8 +3,8 @@ package io.whorl.core.store;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
-import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.layout.StoredValueCodec;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
 import java.nio.ByteBuffer;
@@ -20,7 +20,7 @@ public final class StoredSize {
     /** Returns the approximate size in bytes of the records of all local replicas of a bucket. For estimates only. */
     public static long ofBucket(StorageEngine storage, long bucket) {
         byte[] first = first(bucket);
-        return storage.approximateBytes(Space.RECORDS, first, ReplicaKeys.end(first));
+        return storage.approximateBytes(Space.RECORDS, first, ByteKey.endOfPrefix(first));
     }
 
     /**
@@ -29,7 +29,7 @@ public final class StoredSize {
      */
     public static long keysOfBucket(StorageEngine storage, long bucket) {
         byte[] first = first(bucket);
-        byte[] end = ReplicaKeys.end(first);
+        byte[] end = ByteKey.endOfPrefix(first);
         long records = 0;
         long keys = 0;
         byte[] last = first;
@@ -43,7 +43,7 @@ public final class StoredSize {
                 keys += hasValue(cursor.value()) ? 1 : 0;
             }
         }
-        double countedBytes = storage.approximateBytes(Space.RECORDS, first, ReplicaKeys.after(last));
+        double countedBytes = storage.approximateBytes(Space.RECORDS, first, ByteKey.after(last));
         double totalBytes = storage.approximateBytes(Space.RECORDS, first, end);
         return countedBytes <= 0 ? keys : Math.max(keys, Math.round(keys * (totalBytes / countedBytes)));
     }

@@ -7,6 +7,23 @@ import java.util.Arrays;
  */
 public record ByteKey(byte[] bytes) implements Comparable<ByteKey> {
 
+    /** Returns the first key after all keys with the prefix, or null if there is none. */
+    public static byte[] endOfPrefix(byte[] prefix) {
+        for (int i = prefix.length - 1; i >= 0; i--) {
+            if (prefix[i] != (byte) 0xff) {
+                byte[] end = Arrays.copyOf(prefix, i + 1);
+                end[i]++;
+                return end;
+            }
+        }
+        return null;
+    }
+
+    /** Returns the immediate successor of a key. */
+    public static byte[] after(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
+    }
+
     @Override
     public int compareTo(ByteKey other) {
         return Arrays.compareUnsigned(bytes, other.bytes);

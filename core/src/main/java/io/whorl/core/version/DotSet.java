@@ -60,11 +60,6 @@ public final class DotSet {
     }
 
     /** Returns the set of the given dots, which may contain duplicates. */
-    public static DotSet of(Dot... dots) {
-        return of(Arrays.asList(dots));
-    }
-
-    /** Returns the set of the given dots, which may contain duplicates. */
     public static DotSet of(Collection<Dot> dots) {
         DotSetBuilder builder = builder();
         for (Dot dot : dots) {
@@ -81,15 +76,6 @@ public final class DotSet {
     public static DotSet range(Actor actor, long from, long to) {
         DotRange.check(actor, from, to);
         return new DotSet(PackedRanges.of(actor, from, to), 0, null);
-    }
-
-    /**
-     * Returns the set that contains exactly the dots of all incarnations in the table.
-     *
-     * @throws IllegalArgumentException if the table is empty
-     */
-    public static DotSet ofRetired(RetiredIncarnations table) {
-        return ofRetired(table.latestNumber(), table);
     }
 
     /**

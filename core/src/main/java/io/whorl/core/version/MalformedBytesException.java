@@ -22,7 +22,6 @@ public final class MalformedBytesException extends RuntimeException {
     }
 
     private final MalformationType kind;
-    private final int offset;
 
     /**
      * Creates an exception.
@@ -35,16 +34,10 @@ public final class MalformedBytesException extends RuntimeException {
     public MalformedBytesException(MalformationType kind, String found, int offset, String expected) {
         super(found + " at byte " + offset + "; expected " + expected);
         this.kind = Objects.requireNonNull(kind, "kind");
-        this.offset = offset;
     }
 
     /** Returns the kind of error. */
     public MalformationType kind() {
         return kind;
-    }
-
-    /** Returns the byte offset at which the error was detected, from 0. */
-    public int offset() {
-        return offset;
     }
 }

@@ -25,7 +25,17 @@ class SiblingThrottleTest {
 
     private RequestParameters params(int key) {
         return new RequestParameters(
-                new ReplicaId(1, 0), bucket, new byte[] {(byte) key}, 0, false, true, 0, Long.MAX_VALUE);
+                new ReplicaId(1, 0),
+                bucket,
+                new byte[] {(byte) key},
+                0,
+                false,
+                true,
+                0,
+                Long.MAX_VALUE,
+                false,
+                null,
+                DeadlineClock.NONE);
     }
 
     private static Record record(int siblings) {

@@ -20,7 +20,9 @@ public final class TestPreferenceList {
     public static List<WorldNode> fallbacks(List<WorldNode> nodes, BucketDefinition bucket, String key) {
         return nodes(
                 nodes,
-                ring(nodes).fallbacks(partition(nodes, key), bucket.options().replicas()));
+                ring(nodes).preferenceList(partition(nodes, key)).stream()
+                        .skip(bucket.options().replicas())
+                        .toList());
     }
 
     private static int partition(List<WorldNode> nodes, String key) {

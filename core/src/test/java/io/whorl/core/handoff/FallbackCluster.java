@@ -66,7 +66,13 @@ final class FallbackCluster {
     }
 
     private boolean isReplicaNode(WorldNode node, int partition) {
-        return coordinator.node.state().orElseThrow().ring().isPrimary(node.id(), partition, 3);
+        return coordinator
+                .node
+                .state()
+                .orElseThrow()
+                .ring()
+                .primaries(partition, 3)
+                .contains(node.id());
     }
 
     /**

@@ -192,7 +192,7 @@ class HintDispatcherTest {
 
     @Test
     void hints_are_sent_in_key_order_in_batches_of_one_replica() {
-        cluster.start(config -> config.with(NodeOptions.HINTS, HintOptions.DEFAULT.withBatchBytes(1_000)));
+        cluster.start(config -> config.with(NodeOptions.HINTS, withBatchBytes(1_000)));
         world.isolate(cluster.target);
         for (int i = 1; i <= 200; i++) {
             cluster.storeHint("k" + i, i);
@@ -215,7 +215,7 @@ class HintDispatcherTest {
 
     @Test
     void a_slow_target_delays_the_next_batch_by_the_time_it_took() {
-        cluster.start(config -> config.with(NodeOptions.HINTS, HintOptions.DEFAULT.withBatchBytes(1)));
+        cluster.start(config -> config.with(NodeOptions.HINTS, withBatchBytes(1)));
         world.isolate(cluster.target);
         cluster.storeHint("k1", 1);
         cluster.storeHint(cluster.keyOfTheSamePartition("k1"), 2);
@@ -300,5 +300,11 @@ class HintDispatcherTest {
 
         assertThat(cluster.valuesAtTarget("k")).containsExactly("v1");
         assertThat(cluster.fallback.node.monitor().hintBudget().targets()).isEmpty();
+    }
+
+    private static HintOptions withBatchBytes(int bytes) {
+        HintOptions defaults = HintOptions.DEFAULT;
+        return new HintOptions(
+                defaults.bytesPerTarget(), defaults.bytes(), defaults.interval(), defaults.delay(), bytes);
     }
 }

@@ -88,7 +88,7 @@ class HintStoreTest {
         Hint hint = node.hintsFor(A).get(0);
         assertThat(node.hintsFor(A)).hasSize(1);
         assertThat(values(hint.record())).containsExactly("one", "two");
-        assertThat(hint.announced()).isEqualTo(DotSet.of(dot(1), dot(2)));
+        assertThat(hint.announced()).isEqualTo(DotSet.of(List.of(dot(1), dot(2))));
         assertThat(node.hintedValues("k")).containsExactly("one", "two", "three");
         assertThat(node.hintedValues("other")).isEmpty();
         assertThat(node.meters.get(Counter.HINTS_KEPT)).isEqualTo(2);
@@ -152,9 +152,9 @@ class HintStoreTest {
         assertThat(values(result.record())).containsExactly("unseen", "new");
         assertThat(result.record().history())
                 .as("never the dot's predecessors, of which a fallback knows nothing")
-                .isEqualTo(DotSet.of(dot(4), dot(9), result.dot()));
-        assertThat(result.announced()).isEqualTo(DotSet.of(dot(4), dot(9), result.dot()));
-        assertThat(result.history()).isEqualTo(DotSet.of(dot(4), result.dot()));
+                .isEqualTo(DotSet.of(List.of(dot(4), dot(9), result.dot())));
+        assertThat(result.announced()).isEqualTo(DotSet.of(List.of(dot(4), dot(9), result.dot())));
+        assertThat(result.history()).isEqualTo(DotSet.of(List.of(dot(4), result.dot())));
         for (var target : List.of(A, B)) {
             Hint hint = node.hintsFor(target).get(0);
             assertThat(hint.record()).isEqualTo(result.record());
@@ -191,7 +191,7 @@ class HintStoreTest {
         node.storeHint(A, "k", 4, "old");
         FallbackWriteStored result = stored(node.write("k", null, null, BUCKET));
         assertThat(node.hintedValues("k")).isEmpty();
-        assertThat(node.hintsFor(B).get(0).record().context()).isEqualTo(DotSet.of(dot(4), result.dot()));
+        assertThat(node.hintsFor(B).get(0).record().context()).isEqualTo(DotSet.of(List.of(dot(4), result.dot())));
     }
 
     @Test

@@ -20,6 +20,7 @@ import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** A bucket is agreed once, and is the same on all nodes. */
@@ -156,7 +157,9 @@ class BucketCreationTest {
         List<LaneStatus> lanes = new ArrayList<>();
         joiner.node.monitor().collectStatus(lanes::add);
         world.until(() -> lanes.size() == joiner.lanes);
-        assertThat(lanes).extracting(LaneStatus::registers).containsOnly(RegisterHealth.HEALTHY);
+        assertThat(lanes)
+                .extracting(LaneStatus::registers)
+                .containsOnly(new RegisterHealth(List.of(), new TreeMap<>()));
     }
 
     @Test

@@ -26,6 +26,7 @@ import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.store.commit.GroupCommit;
 import io.whorl.core.store.commit.SyncScheduler;
@@ -134,7 +135,7 @@ final class RepairTestCluster {
         Meters meters = new Meters();
         SyncScheduler durable;
         GroupCommit commits;
-        final ClusterClock clock = new ClusterClock(this::nanoTime, this::wallMillis);
+        final ClusterClock clock = new ClusterClock(this::nanoTime, this::wallMillis, SkippedTime.NONE);
         final TreeMap<ReplicaId, Replica> replicas = new TreeMap<>();
         final List<NodeEvent> published = new ArrayList<>();
         final List<RepairTestNode> linked = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.whorl.core.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.spi.SkippedTime;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -15,7 +16,7 @@ class ClusterClockTest {
 
     private long nanos = 5 * SECOND;
     private long wall = 1_000_000;
-    private final ClusterClock clock = new ClusterClock(() -> nanos, () -> wall);
+    private final ClusterClock clock = new ClusterClock(() -> nanos, () -> wall, SkippedTime.NONE);
 
     @Test
     void a_single_node_uses_its_own_clock() {

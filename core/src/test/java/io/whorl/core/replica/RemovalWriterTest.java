@@ -37,7 +37,7 @@ class RemovalWriterTest {
 
         MergeResult first = local.receive(incoming(write));
         assertThat(first.changed()).isTrue();
-        assertThat(first.concurrent().record().siblingDots()).isEqualTo(DotSet.of(old, write.dot()));
+        assertThat(first.concurrent().record().siblingDots()).isEqualTo(DotSet.of(List.of(old, write.dot())));
         assertThat(first.concurrent().filled()).isEqualTo(local.excerpt(KEY).filled());
         MergeResult again = local.receive(incoming(write));
         assertThat(again.changed()).isFalse();
@@ -144,7 +144,7 @@ class RemovalWriterTest {
         assertThat(removal.excerpt().record().siblings())
                 .as("the value is not sent again")
                 .isEmpty();
-        assertThat(removal.history()).isEqualTo(DotSet.of(old.dot(), removal.dot()));
+        assertThat(removal.history()).isEqualTo(DotSet.of(List.of(old.dot(), removal.dot())));
         local.receive(incoming(removal));
         for (Replica replica : List.of(local, remote)) {
             assertThat(replica.excerpt(KEY).record().siblingDots()).isEqualTo(DotSet.of(write.dot()));

@@ -24,13 +24,6 @@ class EffectiveQuorumsTest {
     }
 
     @Test
-    void a_requests_quorum_is_capped_likewise() {
-        EffectiveQuorums slots = EffectiveQuorums.of(FIVE, 3);
-        assertThat(slots.capped(5)).isEqualTo(3);
-        assertThat(slots.capped(1)).isEqualTo(1);
-    }
-
-    @Test
     void rejects_zero_members_and_unreachable_quorums() {
         assertThatThrownBy(() -> EffectiveQuorums.of(FIVE, 0))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -18,7 +18,7 @@ class IdentifiersTest {
             assertThat(NodeId.parse(node.toString().toUpperCase(java.util.Locale.ROOT)))
                     .isEqualTo(node);
             ClusterId cluster = new ClusterId(value);
-            assertThat(ClusterId.parse(cluster.toString())).isEqualTo(cluster);
+            assertThat(cluster).hasToString(node.toString());
         }
         assertThat(new NodeId(0xABCL).toString()).isEqualTo("0000000000000abc");
     }
@@ -54,9 +54,6 @@ class IdentifiersTest {
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("16 hexadecimal digits")
                     .hasMessageContaining("\"" + invalid + "\"");
-            assertThatThrownBy(() -> ClusterId.parse(invalid))
-                    .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("16 hexadecimal digits");
         }
     }
 

@@ -12,7 +12,6 @@ class RingTest {
     private static final NodeId A = new NodeId(1);
     private static final NodeId B = new NodeId(2);
     private static final NodeId C = new NodeId(3);
-    private static final NodeId D = new NodeId(4);
 
     private final Ring ring = Ring.of(List.of(List.of(A, B, C), List.of(C, A, B)));
 
@@ -21,24 +20,15 @@ class RingTest {
         assertThat(ring.partitions()).isEqualTo(2);
         assertThat(ring.preferenceList(1)).containsExactly(C, A, B);
         assertThat(ring.primaries(1, 2)).containsExactly(C, A);
-        assertThat(ring.fallbacks(1, 2)).containsExactly(B);
-        assertThat(ring.isPrimary(A, 1, 2)).isTrue();
-        assertThat(ring.isPrimary(B, 1, 2)).isFalse();
-        assertThat(ring.isPrimary(D, 1, 3)).isFalse();
     }
 
     @Test
     void all_nodes_are_primaries_if_n_exceeds_the_number_of_nodes() {
         assertThat(ring.primaries(0, 16)).containsExactly(A, B, C);
-        assertThat(ring.fallbacks(0, 16)).isEmpty();
     }
 
     @Test
-    void a_nodes_partitions_are_listed_in_ascending_order() {
-        assertThat(ring.partitionsOf(A, 1)).containsExactly(0);
-        assertThat(ring.partitionsOf(A, 2)).containsExactly(0, 1);
-        assertThat(ring.partitionsOf(B, 1)).isEmpty();
-        assertThat(ring.partitionsOf(D, 3)).isEmpty();
+    void the_nodes_are_listed_in_ascending_order() {
         assertThat(ring.nodes()).containsExactly(A, B, C);
     }
 
@@ -80,7 +70,7 @@ class RingTest {
         assertThatThrownBy(() -> Ring.of(List.of(tooLong)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("distinct nodes");
-        assertThat(Ring.of(List.of(tooLong.subList(0, 32))).fallbacks(0, 3)).hasSize(29);
+        assertThat(Ring.of(List.of(tooLong.subList(0, 32))).preferenceList(0)).hasSize(32);
     }
 
     @Test

@@ -93,7 +93,7 @@ class ByteReaderTest {
         in.expectEnd();
         assertThatThrownBy(in::u8).isInstanceOfSatisfying(MalformedBytesException.class, e -> {
             assertThat(e.kind()).isEqualTo(MalformationType.TOO_SHORT);
-            assertThat(e.offset()).isEqualTo(2);
+            assertThat(e).hasMessageContaining(" at byte 2;");
         });
         assertThatThrownBy(() -> new ByteReader(new byte[3], 2, 4)).isInstanceOf(IndexOutOfBoundsException.class);
     }

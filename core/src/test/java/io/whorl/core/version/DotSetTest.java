@@ -278,8 +278,8 @@ class DotSetTest {
 
     @Test
     void has_a_compact_string_form() {
-        DotSet set = DotSet.of(
-                new Dot(A, 1), new Dot(A, 2), new Dot(A, 4), new Dot(new Actor(255, 2, ActorRole.FALLBACK), 9));
+        DotSet set = DotSet.of(List.of(
+                new Dot(A, 1), new Dot(A, 2), new Dot(A, 4), new Dot(new Actor(255, 2, ActorRole.FALLBACK), 9)));
         assertThat(set).hasToString("{1:1..2, 1:4, ff.2~f:9}");
         assertThat(DotSet.empty()).hasToString("{}");
     }

@@ -161,7 +161,7 @@ class RecordTest {
 
     @Test
     void extras_of_a_seen_set_are_not_filled_in() {
-        DotSet seen = DotSet.of(new Dot(A, 1), new Dot(A, 3));
+        DotSet seen = DotSet.of(List.of(new Dot(A, 1), new Dot(A, 3)));
         assertThat(Record.empty().fill(seen).context()).isEqualTo(DotSet.of(new Dot(A, 1)));
         Record record = new Record(List.of(), seen);
         assertThat(record.strip(seen).context()).isEqualTo(DotSet.of(new Dot(A, 3)));

@@ -110,7 +110,7 @@ class RetiredDotsTest {
     @Test
     void rejects_a_mark_that_is_unknown_or_unresolved() {
         RetiredIncarnations table = RetiredIncarnations.none().with(7, List.of(1L));
-        DotSet decoded = DotSetCodec.decode(DotSetCodec.encode(DotSet.ofRetired(table)));
+        DotSet decoded = DotSetCodec.decode(DotSetCodec.encode(DotSet.ofRetired(table.latestNumber(), table)));
         assertThatThrownBy(() -> decoded.resolved(RetiredIncarnations.none()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("unknown retirement number");
@@ -124,7 +124,7 @@ class RetiredDotsTest {
         DotSet set = DotSet.range(new Actor(1, 0, ActorRole.REPLICA), 1, 3);
         assertThat(DotSetCodec.encode(set)).startsWith(1).hasSize(13);
         RetiredIncarnations table = RetiredIncarnations.none().with(300, List.of(2L, 3L, 4L));
-        DotSet retired = set.join(DotSet.ofRetired(table));
+        DotSet retired = set.join(DotSet.ofRetired(table.latestNumber(), table));
         assertThat(DotSetCodec.encode(retired)).hasSize(13 - 1 + 3 + 2);
         assertThat(retired).hasToString("{closed 300, 1:1..3}");
     }

@@ -113,7 +113,7 @@ final class RetirementModelNode {
         boolean hasReported =
                 state.reported == retired.latestNumber() || (broken == RetirementBug.NOT_SYNCED && replica);
         if (replica && retired.latestNumber() > state.seen.retiredThrough() && hasReported) {
-            state.seen = state.seen.join(DotSet.ofRetired(retired));
+            state.seen = state.seen.join(DotSet.ofRetired(retired.latestNumber(), retired));
             stripAgain();
         }
         state.log
@@ -220,7 +220,7 @@ final class RetirementModelNode {
     private DotSet effectiveContext(DotSet context) {
         long latest = state.view.retired().latestNumber();
         return broken == RetirementBug.IMPLIED && latest > 0
-                ? context.join(DotSet.ofRetired(state.view.retired()))
+                ? context.join(DotSet.ofRetired(state.view.retired().latestNumber(), state.view.retired()))
                 : context;
     }
 

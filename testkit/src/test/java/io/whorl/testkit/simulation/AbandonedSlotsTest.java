@@ -3,12 +3,12 @@ package io.whorl.testkit.simulation;
 import static io.whorl.testkit.simulation.RegisterExploration.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.feature.register.GetPurpose;
 import io.whorl.core.feature.register.RegisterCommand;
 import io.whorl.core.feature.register.RegisterSlots;
 import io.whorl.core.feature.register.RegisterSlots.RegisterSlot;
 import io.whorl.core.feature.register.RegisterSlots.SlotStatus;
 import io.whorl.core.feature.transaction.StepReply;
-import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.store.StoredRegisters.StoredPromise;
@@ -100,8 +100,7 @@ class AbandonedSlotsTest {
     private StepReply get() {
         List<StepReply> replies = new ArrayList<>();
         long deadline = kernel.now() + 4 * Kernel.SECOND;
-        RegisterCommand get =
-                new RegisterCommand(PARTITION, KEY, RegisterOperationType.GET, 0, 1, null, false, deadline);
+        RegisterCommand get = RegisterCommand.get(PARTITION, KEY, GetPurpose.PLAIN, deadline);
         survivors.get(0).registers().begin(get, StepReply.callback(replies::add));
         run();
         return replies.get(0);

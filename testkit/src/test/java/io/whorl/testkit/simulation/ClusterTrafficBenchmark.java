@@ -10,6 +10,7 @@ import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.node.request.KeyRequest.WriteRequest;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.Ring;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterChange.ChangeBucket;
 import io.whorl.core.ring.state.ClusterState;
@@ -30,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Measures the traffic of production nodes with default settings and one lane each, in virtual time and without faults.
@@ -227,7 +229,10 @@ final class ClusterTrafficBenchmark {
             }
         }
         long elapsed = kernel.now() - startedAt;
-        int slots = state().ring().partitionsOf(joining.id(), N).size();
+        Ring ring = state().ring();
+        int slots = (int) IntStream.range(0, ring.partitions())
+                .filter(partition -> ring.primaries(partition, N).contains(joining.id()))
+                .count();
         return new JoinCost(
                 slots,
                 state().epoch() - initialState.epoch(),

@@ -2,10 +2,12 @@ package io.whorl.testkit.simulation;
 
 import io.whorl.api.Outcome;
 import io.whorl.core.feature.register.RegisterCommand;
+import io.whorl.core.feature.register.RegisterOperation;
 import io.whorl.core.feature.register.RegisterPage;
 import io.whorl.core.feature.register.RegisterRange;
 import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
@@ -140,15 +142,9 @@ final class RegisterCallers {
                 ? 4 * Kernel.SECOND
                 : random.between(Kernel.SECOND / 5, 4 * Kernel.SECOND);
         long deadline = kernel.now() + timeout;
-        RegisterCommand command = new RegisterCommand(
-                RegisterExploration.PARTITION,
-                bytes(key),
-                operationType,
-                expected,
-                operation.id,
-                value,
-                isRetry,
-                deadline);
+        RegisterCommand command = new RegisterOperation(
+                        bytes(key), operationType, expected, operation.id, value, isRetry)
+                .toCommand(RegisterExploration.PARTITION, deadline, RegisterAttributes.NONE);
         ages.onSent(operation.id, kernel.now());
         node.registers().begin(command, new Callback<>() {
             @Override

@@ -123,7 +123,7 @@ class ValueGenerator {
 
     Record record() {
         List<Sibling> siblings = new ArrayList<>();
-        for (Dot dot : DotSet.of(dot(), dot(), dot()).dots()) {
+        for (Dot dot : DotSet.of(List.of(dot(), dot(), dot())).dots()) {
             if (flag()) {
                 siblings.add(
                         new Sibling(dot, flag() ? null : bytes(), number(), flag() ? 0 : random.nextLong(1L << 50)));

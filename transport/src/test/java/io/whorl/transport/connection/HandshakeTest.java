@@ -32,7 +32,16 @@ class HandshakeTest {
                 new NodeId(node),
                 incarnation,
                 3,
-                new Address("127.0.0.1", 4000));
+                new Address("127.0.0.1", 4000),
+                0,
+                Optional.empty(),
+                ClusterLevel.LATEST,
+                true,
+                false,
+                0,
+                0,
+                false,
+                false);
     }
 
     private static Handshake dialing(Hello self, NodeId expected) {
@@ -76,7 +85,22 @@ class HandshakeTest {
 
     @Test
     void a_hello_without_a_cluster_survives_a_round_trip() {
-        Hello withoutCluster = new Hello("n", Optional.empty(), new NodeId(-1), -2, 0, new Address("::1", 65_535));
+        Hello withoutCluster = new Hello(
+                "n",
+                Optional.empty(),
+                new NodeId(-1),
+                -2,
+                0,
+                new Address("::1", 65_535),
+                0,
+                Optional.empty(),
+                ClusterLevel.LATEST,
+                true,
+                false,
+                0,
+                0,
+                false,
+                false);
         assertThat(HandshakeCodec.decode(HandshakeCodec.hello(withoutCluster, List.of(1, 2, 3))))
                 .isEqualTo(new HandshakeCodec.HelloMessage(withoutCluster, List.of(1, 2, 3), true));
     }
@@ -91,7 +115,14 @@ class HandshakeTest {
                 1_000_003,
                 new Address("h", 1),
                 -7,
-                Optional.of(0L));
+                Optional.of(0L),
+                ClusterLevel.LATEST,
+                true,
+                false,
+                0,
+                0,
+                false,
+                false);
         assertThat(HandshakeCodec.decode(HandshakeCodec.hello(recovered, List.of(1))))
                 .isEqualTo(new HandshakeCodec.HelloMessage(recovered, List.of(1), true));
     }

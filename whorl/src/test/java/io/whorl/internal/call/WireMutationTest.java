@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.message.value.Mutation.TouchMutation;
 import io.whorl.core.replica.ClusterClock;
+import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
@@ -16,8 +17,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class WireMutationTest {
     private static final long EXPIRY = 9_000_000;
-    private static final ClusterClock CLIENT = new ClusterClock(() -> 0, () -> 1_000_000);
-    private static final ClusterClock MEMBER = new ClusterClock(() -> 0, () -> 3_000_000);
+    private static final ClusterClock CLIENT = new ClusterClock(() -> 0, () -> 1_000_000, SkippedTime.NONE);
+    private static final ClusterClock MEMBER = new ClusterClock(() -> 0, () -> 3_000_000, SkippedTime.NONE);
     private static final byte[] VALUE = {1};
     private static final Actor ACTOR = new Actor(5, 0, ActorRole.REPLICA);
     private static final Dot DOT = new Dot(ACTOR, 3);

@@ -8,13 +8,14 @@ import io.whorl.core.message.value.Mutation.AddMutation;
 import io.whorl.core.message.value.Mutation.UpdateMutation;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.version.DotSet;
 import io.whorl.internal.call.DataCall.WriteCall;
 import org.junit.jupiter.api.Test;
 
 class WriteCallTest {
     private static final byte[] KEY = {1};
-    private static final ClusterClock CLOCK = new ClusterClock(() -> 0, () -> 0);
+    private static final ClusterClock CLOCK = new ClusterClock(() -> 0, () -> 0, SkippedTime.NONE);
     private static final AddMutation ADD = Mutation.addition(1, 0);
     private static final UpdateMutation UPDATE = Mutation.update(KEY, DotSet.empty(), DotSet.empty(), 0);
 

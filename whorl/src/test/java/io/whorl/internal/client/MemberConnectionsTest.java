@@ -14,6 +14,7 @@ import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.internal.call.DataCall.FollowCall;
 import io.whorl.internal.call.DataCall.StateCall;
@@ -137,7 +138,22 @@ class MemberConnectionsTest {
     }
 
     private static Hello nodeOfCluster(long cluster) {
-        return new Hello("test", Optional.of(new ClusterId(cluster)), MEMBER, INCARNATION, 1, new Address("member", 1));
+        return new Hello(
+                "test",
+                Optional.of(new ClusterId(cluster)),
+                MEMBER,
+                INCARNATION,
+                1,
+                new Address("member", 1),
+                0,
+                Optional.empty(),
+                ClusterLevel.LATEST,
+                true,
+                false,
+                0,
+                0,
+                false,
+                false);
     }
 
     private void callAnyMember() {

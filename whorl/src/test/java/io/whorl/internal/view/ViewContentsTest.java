@@ -11,6 +11,7 @@ import io.whorl.core.feature.changes.KeyChange;
 import io.whorl.core.meter.MemoryAccount;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.spi.SkippedTime;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
@@ -41,7 +42,8 @@ class ViewContentsTest {
                     null,
                     read -> Optional.of(encoding.decode(read.siblings().get(0).value()))),
             new FollowScope(0, 2, new byte[0], true, ListingContent.ALL),
-            new FeedClock(Platform.system(), new ClusterClock(System::nanoTime, System::currentTimeMillis)),
+            new FeedClock(
+                    Platform.system(), new ClusterClock(System::nanoTime, System::currentTimeMillis, SkippedTime.NONE)),
             new ViewCharge(MemoryAccount.unlimited(), Long.MAX_VALUE, true),
             (identity, key, before, after, expired) -> differences.add(key + ": " + before + " to " + after));
 

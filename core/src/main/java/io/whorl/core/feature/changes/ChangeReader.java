@@ -187,8 +187,8 @@ final class ChangeReader {
         }
         RecordRange.RecordDetail detail =
                 query.values() ? RecordRange.RecordDetail.VALUES : RecordRange.RecordDetail.DOTS;
-        RecordPage page = replica.range(
-                new RecordRange(from, endOfPrefix(), false, PAGE_KEYS, query.limitBytes(PAGE_BYTES), detail));
+        RecordPage page = replica.range(new RecordRange(
+                from, ByteKey.endOfPrefix(query.prefix()), false, PAGE_KEYS, query.limitBytes(PAGE_BYTES), detail));
         for (StoredRecord entry : page.entries()) {
             if (hasUndeliveredValue(entry.record())) {
                 add(entry.key(), entry.record());
@@ -197,8 +197,7 @@ final class ChangeReader {
             }
         }
         byte[] last = page.upTo();
-        return served(
-                DotSet.empty(), cursor, last != null, last == null ? NO_KEY : Arrays.copyOf(last, last.length + 1));
+        return served(DotSet.empty(), cursor, last != null, last == null ? NO_KEY : ByteKey.after(last));
     }
 
     private boolean hasUndeliveredValue(Record record) {
@@ -213,19 +212,6 @@ final class ChangeReader {
     private boolean hasPrefix(byte[] key) {
         byte[] prefix = query.prefix();
         return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
-    }
-
-    /** Returns the lowest key above all keys with the prefix, or null if there is none. */
-    private byte[] endOfPrefix() {
-        byte[] prefix = query.prefix();
-        for (int i = prefix.length - 1; i >= 0; i--) {
-            if (prefix[i] != (byte) 0xff) {
-                byte[] end = Arrays.copyOf(prefix, i + 1);
-                end[i]++;
-                return end;
-            }
-        }
-        return null;
     }
 
     /** A follower needs the dots of deletes and replaced values to save its progress within a result. It sees the others. */
@@ -243,10 +229,7 @@ final class ChangeReader {
         }
         observe(record);
         entries.add(new KeyedRecord(key, query.values() ? record : record.withheld(), dots));
-        bytes += key.length;
-        for (Sibling sibling : record.siblings()) {
-            bytes += query.values() ? sibling.value().length : 0;
-        }
+        bytes += key.length + (query.values() ? Sibling.valueBytes(record.siblings()) : 0);
     }
 
     private void observe(Record record) {

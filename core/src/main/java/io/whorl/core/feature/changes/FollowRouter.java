@@ -20,7 +20,6 @@ import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.Failure.GeneralFailure;
 import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.replica.Replica;
-import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
@@ -35,7 +34,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -50,30 +48,18 @@ public final class FollowRouter {
     private static final String QUEUE_FULL = "too many queries of followers wait for this partition's lane";
 
     private final ShardContext shard;
-    private final ReplicaRegistry replicas;
     private final FollowedBuckets followed;
     private final FollowQueue queue;
     private final FollowService service;
     private final RemoteReplicas remote;
 
-    /**
-     * @param isLost tests whether a replica's partition has a loss that no operator has accepted
-     * @param onQuarantine called when a replica cannot be read
-     */
-    public FollowRouter(
-            ShardContext shard,
-            ReplicaRegistry replicas,
-            FollowedBuckets followed,
-            long incarnation,
-            LongSupplier requestIds,
-            Predicate<ReplicaId> isLost,
-            Runnable onQuarantine) {
+    /** @param isLost tests whether a replica's partition has a loss that no operator has accepted */
+    public FollowRouter(ShardContext shard, FollowedBuckets followed, Predicate<ReplicaId> isLost) {
         this.shard = shard;
-        this.replicas = replicas;
         this.followed = followed;
         this.queue = new FollowQueue(shard.lane());
-        this.service = new FollowService(shard, replicas, followed, queue, incarnation, isLost, onQuarantine);
-        this.remote = new RemoteReplicas(shard, requestIds);
+        this.service = new FollowService(shard, followed, queue, isLost);
+        this.remote = new RemoteReplicas(shard);
     }
 
     /** Starts a query. Can be called on any thread. The callback is not called if the node stops first. */
@@ -306,7 +292,7 @@ public final class FollowRouter {
         } else if (message instanceof FollowMessage.Followed notice) {
             followed.onNotice(notice.replica().bucket(), shard.now());
         } else {
-            remote.onResponse(delivery.from(), message);
+            remote.onResponse(message);
         }
     }
 
@@ -335,8 +321,8 @@ public final class FollowRouter {
     }
 
     /** Handles a rejection, which may belong to a request of any kind. */
-    public void onRejected(NodeId from, ReplicaMessage.RequestRejected rejection) {
-        remote.onResponse(from, rejection);
+    public void onRejected(ReplicaMessage.RequestRejected rejection) {
+        remote.onResponse(rejection);
     }
 
     /** Called when a peer will not respond to anything that was sent to it so far. */
@@ -362,7 +348,7 @@ public final class FollowRouter {
             long periodNanos = retentionNanos(bucket, now);
             if (periodNanos > 0) {
                 retaining.add(bucket.number());
-                replicas.openReplicas(bucket.number()).forEach(replica -> retainLog(replica, periodNanos, now));
+                shard.replicas().openReplicas(bucket.number()).forEach(replica -> retainLog(replica, periodNanos, now));
             }
         }
         for (Replica replica : active) {

@@ -1,6 +1,7 @@
 package io.whorl.core.feature.changes;
 
 import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.coordinate.read.ReadAccess;
 import io.whorl.core.message.FollowMessage.FollowQuery;
 import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
 import io.whorl.core.message.FollowMessage.FollowResult;
@@ -9,11 +10,9 @@ import io.whorl.core.message.FollowMessage.FollowSource;
 import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.Replica;
-import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
-import io.whorl.core.store.layout.ReplicaHealth;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -45,12 +44,10 @@ final class FollowService {
     static final int MAX_PARKED = 262_144;
 
     private final ShardContext shard;
-    private final ReplicaRegistry replicas;
     private final FollowQueue queue;
     private final long incarnation;
     private final ReplicaStamps stamps;
     private final Predicate<ReplicaId> isLost;
-    private final Runnable onQuarantine;
 
     /** The parked polls and watches, oldest first. */
     private final Set<ReplicaQuery> parked = new LinkedHashSet<>();
@@ -97,21 +94,12 @@ final class FollowService {
         }
     }
 
-    FollowService(
-            ShardContext shard,
-            ReplicaRegistry replicas,
-            FollowedBuckets followed,
-            FollowQueue queue,
-            long incarnation,
-            Predicate<ReplicaId> isLost,
-            Runnable onQuarantine) {
+    FollowService(ShardContext shard, FollowedBuckets followed, FollowQueue queue, Predicate<ReplicaId> isLost) {
         this.shard = shard;
-        this.replicas = replicas;
         this.queue = queue;
-        this.incarnation = incarnation;
+        this.incarnation = shard.peers().ownIncarnation();
         this.stamps = new ReplicaStamps(shard, followed);
         this.isLost = isLost;
-        this.onQuarantine = onQuarantine;
     }
 
     /**
@@ -153,7 +141,7 @@ final class FollowService {
         } else if (shard.isStale(pending.epoch, id.partition())) {
             outcome.onRejected(
                     RejectionReason.STALE_EPOCH, "the slots of partition " + id.partition() + " have changed");
-        } else if (!replicas.contains(id)
+        } else if (!shard.replicas().contains(id)
                 || !shard.slots(id, bucket.get()).slots().isReader(shard.self())) {
             outcome.onRejected(RejectionReason.NOT_A_HOLDER, "node " + shard.self() + " does not hold replica " + id);
         } else if (shard.hasStopped(id.partition())) {
@@ -165,16 +153,13 @@ final class FollowService {
 
     /** Returns null for an idle replica, which a follower must not wake. */
     private Replica openReplica(ReplicaId id) {
-        return replicas.isIdle(id) ? null : replicas.get(id);
+        return shard.replicas().isIdle(id) ? null : shard.replicas().get(id);
     }
 
     private void read(ReplicaId id, Replica replica, FollowQuery query, FollowResponder outcome) {
-        if (replica != null
-                && replica.health() != ReplicaHealth.HEALTHY
-                && !(query.local() && replica.isCaughtUpWithZone())) {
-            boolean quarantined = replica.health().isQuarantined();
-            outcome.onRejected(
-                    quarantined ? RejectionReason.IN_DOUBT : RejectionReason.NOT_CAUGHT_UP, replica.unhealthyReason());
+        RejectionReason unfit = ReadAccess.check(shard, id, replica, true, query.local(), false);
+        if (unfit != null) {
+            outcome.onRejected(unfit, replica.unhealthyReason());
             return;
         }
         FollowSource source =
@@ -198,7 +183,7 @@ final class FollowService {
             StorageFailure failure = StorageFailure.of(e);
             outcome.onRejected(failure.rejectionReason(), failure.message());
             if (failure.isQuarantine()) {
-                onQuarantine.run();
+                shard.onQuarantine();
             }
             return;
         }

@@ -41,9 +41,7 @@ public final class FollowedBuckets {
     /** Forgets the buckets that the state shows as dropped. */
     void forgetDropped(ClusterState state) {
         for (Map<Long, ?> byBucket : List.of(followedAt, stamps)) {
-            byBucket.keySet()
-                    .removeIf(bucket ->
-                            bucket <= state.epoch() && state.bucket(bucket).isEmpty());
+            byBucket.keySet().removeIf(state::wasDropped);
         }
     }
 

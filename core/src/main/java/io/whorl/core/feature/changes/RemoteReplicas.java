@@ -12,7 +12,6 @@ import io.whorl.core.spi.Transport.SendResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -25,7 +24,6 @@ final class RemoteReplicas {
     private static final long RESPONSE_NANOS = 3_000_000_000L;
 
     private final ShardContext shard;
-    private final LongSupplier requestIds;
 
     /** By request id, and therefore oldest first. */
     private final TreeMap<Long, SentQuery> inFlight = new TreeMap<>();
@@ -37,13 +35,12 @@ final class RemoteReplicas {
 
     private record SentQuery(NodeId node, long deadline, FollowResponder responder) {}
 
-    RemoteReplicas(ShardContext shard, LongSupplier requestIds) {
+    RemoteReplicas(ShardContext shard) {
         this.shard = shard;
-        this.requestIds = requestIds;
     }
 
     void send(NodeId node, ReplicaId id, long fingerprint, FollowQuery query, FollowResponder responder) {
-        long request = requestIds.getAsLong();
+        long request = shard.peers().nextRequestNumber();
         if (inFlight.size() >= FollowService.MAX_PARKED) {
             responder.onRejected(RejectionReason.OVERLOADED, "too many polls are in flight");
             return;
@@ -62,7 +59,7 @@ final class RemoteReplicas {
     }
 
     /** Completes the query that a response or a rejection belongs to, if there is one. */
-    void onResponse(NodeId from, ReplicaMessage response) {
+    void onResponse(ReplicaMessage response) {
         SentQuery sent = inFlight.remove(response.request());
         if (sent == null) {
             if (response instanceof FollowMessage.FollowResponse late

@@ -116,7 +116,7 @@ public final class SubtotalClaims {
         List<Sibling> foreign = grants.grantable(add.replicaId(), add.key());
         if (!hasAbandoned(foreign, nodes.size())
                 || shard.mayHintsBeInFlight()
-                || !members().stream().allMatch(this::canGrant)) {
+                || !shard.state().memberIds().stream().allMatch(this::canGrant)) {
             return () -> false;
         }
         OpenClaim claim = new OpenClaim(add, nodes);
@@ -146,10 +146,6 @@ public final class SubtotalClaims {
             }
         }
         return ownerless + Math.max(0, owners.size() - (replicas - 1)) >= 2;
-    }
-
-    private List<NodeId> members() {
-        return shard.state().members().stream().map(member -> member.id()).toList();
     }
 
     private boolean canGrant(NodeId node) {
@@ -209,7 +205,7 @@ public final class SubtotalClaims {
             shard.schedule(WAIT_NANOS, () -> {
                 if (phase == FoldPhase.FENCING) {
                     granted = ownGrant();
-                    ask(FoldPhase.FENCING, members());
+                    ask(FoldPhase.FENCING, shard.state().memberIds());
                 }
             });
             return SubtotalGrants.dotsOf(granted);
@@ -262,7 +258,7 @@ public final class SubtotalClaims {
             if (Subtotal.of(granted.get(0)).origin() != Subtotal.CARRY || Subtotal.total(older) != 0) {
                 phase = phase == FoldPhase.SURVEYING ? FoldPhase.GRANTED : FoldPhase.ENDED;
             } else if (phase == FoldPhase.SURVEYING) {
-                ask(FoldPhase.FENCING, members());
+                ask(FoldPhase.FENCING, shard.state().memberIds());
             } else if (phase == FoldPhase.FENCING) {
                 ask(FoldPhase.CONFIRMING, replicaNodes);
             } else {
@@ -275,7 +271,7 @@ public final class SubtotalClaims {
         private void delete(DotSet subtotals) {
             ReplicaId id = add.replicaId();
             RequestParameters params =
-                    new RequestParameters(id, add.bucket(), add.key(), 1, true, false, 1, shard.now() + CLAIM_NANOS);
+                    RequestParameters.ofReplicas(id, add.bucket(), add.key(), 1, shard.now() + CLAIM_NANOS);
             Callback<WriteResult> log = Callback.of(
                     result -> LOG.trace("A counter of replica {} is folded", id),
                     failure -> LOG.debug("A counter of replica {} is not folded: {}", id, failure.detail()));

@@ -37,7 +37,6 @@ final class BucketShare implements SizeLedger.SizeAccount {
     private final ShardContext shard;
     private final BucketUsage usage;
     private final Runnable onOverflow;
-    private final Runnable onQuarantine;
 
     /** The replicas that have a ledger, by partition. */
     private final Map<Integer, Replica> replicas = new TreeMap<>();
@@ -52,16 +51,12 @@ final class BucketShare implements SizeLedger.SizeAccount {
     /** The size that the node must not keep after that growth. */
     private long overflowLimit;
 
-    /**
-     * @param onOverflow called during a write, if {@link #evictOverflow} has to be called after it
-     * @param onQuarantine called when a replica cannot be read
-     */
-    BucketShare(ShardContext shard, BucketUsage usage, long maxBytes, Runnable onOverflow, Runnable onQuarantine) {
+    /** @param onOverflow called during a write, if {@link #evictOverflow} has to be called after it */
+    BucketShare(ShardContext shard, BucketUsage usage, long maxBytes, Runnable onOverflow) {
         this.shard = shard;
         this.usage = usage;
         this.maxBytes = maxBytes;
         this.onOverflow = onOverflow;
-        this.onQuarantine = onQuarantine;
     }
 
     // ---- the replicas
@@ -198,7 +193,7 @@ final class BucketShare implements SizeLedger.SizeAccount {
             if (!replica.health().isQuarantined() && ledger(replica).needsSurvey()) {
                 StorageFailure.runUnlessQuarantined(
                         () -> replica.steps().run(() -> replica.store().ledger().survey(SURVEY_PAGE_BYTES)),
-                        failure -> onQuarantine.run());
+                        failure -> shard.onQuarantine());
                 return true;
             }
         }
@@ -353,6 +348,6 @@ final class BucketShare implements SizeLedger.SizeAccount {
                                 shard, replica, keys.subList(from, Math.min(keys.size(), from + Eviction.MAX_KEYS)));
                     }
                 },
-                failure -> onQuarantine.run());
+                failure -> shard.onQuarantine());
     }
 }

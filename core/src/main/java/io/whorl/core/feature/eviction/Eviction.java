@@ -71,15 +71,8 @@ public final class Eviction extends WriteStep {
     }
 
     static RequestParameters parameters(ShardContext shard, Replica replica, List<ListedKey> victims, int quorum) {
-        return new RequestParameters(
-                replica.id(),
-                replica.bucket(),
-                victims.get(0).key(),
-                quorum,
-                true,
-                false,
-                1,
-                shard.now() + TIMEOUT_NANOS);
+        return RequestParameters.ofReplicas(
+                replica.id(), replica.bucket(), victims.get(0).key(), quorum, shard.now() + TIMEOUT_NANOS);
     }
 
     static List<KeyedMutation> deletes(Replica replica, List<ListedKey> victims) {

@@ -26,26 +26,19 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
 
     private final ShardContext shard;
     private final int lane;
-    private final ReplicaRegistry replicas;
     private final BucketUsages usages;
-    private final Runnable onQuarantine;
 
     /** By bucket number. */
     private final Map<Long, BucketShare> shares = new TreeMap<>();
 
     private boolean overflowing;
 
-    /**
-     * @param lane the index of the shard's lane
-     * @param onQuarantine called when a replica cannot be read
-     */
-    public Evictor(ShardContext shard, int lane, ReplicaRegistry replicas, BucketUsages usages, Runnable onQuarantine) {
+    /** @param lane the index of the shard's lane */
+    public Evictor(ShardContext shard, int lane, BucketUsages usages) {
 
         this.shard = shard;
         this.lane = lane;
-        this.replicas = replicas;
         this.usages = countedUsages(usages, lane, shard.bugs());
-        this.onQuarantine = onQuarantine;
     }
 
     private static BucketUsages countedUsages(BucketUsages ofNode, int lane, PlantedBugs bugs) {
@@ -73,7 +66,7 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
         if (!shares.isEmpty()) {
             int capacity = MIN_LISTED_KEYS / state.ring().partitions() / shares.size();
             shares.values().forEach(share -> share.setMinCapacity(Math.max(MIN_LISTED_KEYS_PER_REPLICA, capacity)));
-            replicas.openReplicas().forEach(this::onOpened);
+            shard.replicas().openReplicas().forEach(this::onOpened);
         }
     }
 
@@ -84,7 +77,7 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
             return;
         }
         BucketUsage usage = usages.of(bucket);
-        share = new BucketShare(shard, usage, maxBytes, this::onOverflow, onQuarantine);
+        share = new BucketShare(shard, usage, maxBytes, this::onOverflow);
         shares.put(bucket, share);
         usage.setShare(lane, share);
     }

@@ -3,7 +3,6 @@ package io.whorl.core.feature.eviction;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.Replica;
-import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.version.DotSet;
@@ -23,41 +22,21 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class MemoryReclaimer {
     private final ShardContext shard;
     private final SpaceReserve reserve;
-    private final ReplicaRegistry replicas;
     private final Evictor evictor;
     private final int lanes;
-    private final Runnable onQuarantine;
     private final AtomicBoolean awake = new AtomicBoolean();
 
-    private MemoryReclaimer(
-            ShardContext shard,
-            SpaceReserve reserve,
-            ReplicaRegistry replicas,
-            Evictor evictor,
-            int lanes,
-            Runnable onQuarantine) {
+    private MemoryReclaimer(ShardContext shard, SpaceReserve reserve, Evictor evictor, int lanes) {
         this.shard = shard;
         this.reserve = reserve;
-        this.replicas = replicas;
         this.evictor = evictor;
         this.lanes = lanes;
-        this.onQuarantine = onQuarantine;
     }
 
-    /**
-     * Creates the reclaimer of a lane, which {@code usages} wakes when memory is short.
-     *
-     * @param onQuarantine called when a replica cannot be read
-     */
+    /** Creates the reclaimer of a lane, which {@code usages} wakes when memory is short. */
     public static MemoryReclaimer start(
-            ShardContext shard,
-            SpaceReserve reserve,
-            ReplicaRegistry replicas,
-            Evictor evictor,
-            BucketUsages usages,
-            Runnable onQuarantine) {
-        MemoryReclaimer reclaimer =
-                new MemoryReclaimer(shard, reserve, replicas, evictor, usages.lanes(), onQuarantine);
+            ShardContext shard, SpaceReserve reserve, Evictor evictor, BucketUsages usages) {
+        MemoryReclaimer reclaimer = new MemoryReclaimer(shard, reserve, evictor, usages.lanes());
         usages.add(reclaimer);
         return reclaimer;
     }
@@ -104,7 +83,7 @@ public final class MemoryReclaimer {
             return false;
         }
         shard.commits().flush();
-        List<Replica> logging = replicas.openReplicas().stream()
+        List<Replica> logging = shard.replicas().openReplicas().stream()
                 .filter(replica -> !replica.health().isQuarantined()
                         && replica.maintenance().isLogging())
                 .toList();
@@ -120,7 +99,7 @@ public final class MemoryReclaimer {
         for (Replica replica : logging) {
             if (replica.maintenance().logSize() > limit) {
                 removed |= StorageFailure.runUnlessQuarantined(
-                        () -> cutLog(replica, limit), failure -> onQuarantine.run());
+                        () -> cutLog(replica, limit), failure -> shard.onQuarantine());
             }
         }
         return removed;

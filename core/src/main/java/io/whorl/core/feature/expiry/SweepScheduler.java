@@ -10,7 +10,6 @@ import io.whorl.core.repair.RoundSweeps;
 import io.whorl.core.repair.pacing.RepairThrottle;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
-import io.whorl.core.ring.Member;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.store.index.ExpiryIndex.DueKey;
 import java.util.LinkedHashSet;
@@ -206,9 +205,7 @@ public final class SweepScheduler implements RoundSweeps {
     }
 
     private String describeObstacle(Replica replica) {
-        List<String> absent = shard.state().members().stream()
-                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
-                .map(Member::id)
+        List<String> absent = shard.state().unremovedIds().stream()
                 .filter(member -> !shard.isReachable(member))
                 .map(shard.state()::describe)
                 .toList();

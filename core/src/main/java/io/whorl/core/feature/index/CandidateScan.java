@@ -81,7 +81,13 @@ public final class CandidateScan implements InFlightRequest {
     private long backoffNanos;
     private Lane.Timer timer = () -> {};
 
-    private CandidateScan(
+    /**
+     * @param params the parameters of any of the partitions
+     * @param index the index as the caller knows it; a later one on the same field takes its place. Null to list the keys
+     *     of the records
+     * @param counts whether to count the keys of the records instead of listing them
+     */
+    public CandidateScan(
             ShardContext shard,
             RequestParameters params,
             IndexDefinition index,
@@ -97,26 +103,10 @@ public final class CandidateScan implements InFlightRequest {
         this.failoverNanos = PeerMonitor.failoverNanos(params.remainingNanos(shard));
     }
 
-    /**
-     * Coordinates a scan. The result leaves out the partitions that have no entry in the range, unless it is a probe.
-     *
-     * @param params the parameters of any of the partitions
-     * @param index the index as the caller knows it; a later one on the same field takes its place. Null to list the keys
-     *     of the records
-     * @param counts whether to count the keys of the records instead of listing them
-     */
-    public static void begin(
-            ShardContext shard,
-            QueryQueue queue,
-            RequestParameters params,
-            IndexDefinition index,
-            List<Integer> partitions,
-            CandidateRange range,
-            boolean counts,
-            Callback<List<CandidatePage>> callback) {
-        CandidateScan scan = new CandidateScan(shard, params, index, range, counts, callback);
-        scan.number = scan.completion.register(scan, params.deadlineNanos(), scan::onDeadline);
-        queue.run(() -> scan.start(partitions));
+    /** Coordinates the scan. The result leaves out the partitions that have no entry in the range, unless it is a probe. */
+    public void begin(QueryQueue queue, List<Integer> partitions) {
+        number = completion.register(this, params.deadlineNanos(), this::onDeadline);
+        queue.run(() -> start(partitions));
     }
 
     private void start(List<Integer> partitions) {

@@ -1,12 +1,12 @@
 package io.whorl.core.feature.index;
 
+import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.value.CandidateRange;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Gauges;
 import io.whorl.core.repair.pacing.RepairThrottle;
 import io.whorl.core.replica.Replica;
-import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
@@ -43,11 +43,9 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
      */
     private static final int BUSY_PAUSE_FACTOR = 4;
 
-    private final ReplicaContext shard;
-    private final ReplicaRegistry replicas;
+    private final ShardContext shard;
     private final Gauges gauges;
     private final RepairThrottle throttle;
-    private final Runnable onQuarantine;
     private final Runnable countValueWithoutTerm;
     private final long maxFilterBytes;
     private final SkippedContentWarning skippedContent = new SkippedContentWarning();
@@ -68,25 +66,14 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
 
     private long nextWarningAt;
 
-    /**
-     * @param maxFilterBytes the heap for the filters of all the lane's indexes
-     * @param onQuarantine called when a replica cannot be read
-     */
-    public IndexBuilder(
-            ReplicaContext shard,
-            ReplicaRegistry replicas,
-            int maxStepBytes,
-            long maxFilterBytes,
-            Gauges gauges,
-            Runnable onQuarantine) {
+    /** @param maxFilterBytes the heap for the filters of all the lane's indexes */
+    public IndexBuilder(ShardContext shard, int maxStepBytes, long maxFilterBytes, Gauges gauges) {
         this.shard = shard;
-        this.replicas = replicas;
         this.maxFilterBytes = maxFilterBytes;
         this.gauges = gauges;
         this.nextWarningAt = shard.now();
         this.throttle =
                 new RepairThrottle(shard.lane(), () -> shard.commits().served(), shard::requestsInFlight, maxStepBytes);
-        this.onQuarantine = onQuarantine;
         this.countValueWithoutTerm = () -> shard.meters().add(Counter.VALUES_WITHOUT_TERM);
     }
 
@@ -124,7 +111,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
     /** Applies the cluster state that the shard and its replicas have adopted. */
     public void onStateAdopted() {
         if (shard.state().level() >= ClusterLevel.INDEXES) {
-            replicas.openReplicas().forEach(this::define);
+            shard.replicas().openReplicas().forEach(this::define);
             mayHaveDropped = true;
             runRound();
         }
@@ -137,7 +124,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
         if (shard.state().level() < ClusterLevel.INDEXES) {
             return false;
         }
-        Collection<Replica> visited = mayHaveDropped ? replicas.openReplicas() : indexedReplicas();
+        Collection<Replica> visited = mayHaveDropped ? shard.replicas().openReplicas() : indexedReplicas();
         mayHaveDropped = false;
         availableFilterBytes = maxFilterBytes;
         for (Replica replica : visited) {
@@ -162,7 +149,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
     private List<Replica> indexedReplicas() {
         return shard.state().buckets().stream()
                 .filter(bucket -> !bucket.indexes().isEmpty())
-                .flatMap(bucket -> replicas.openReplicas(bucket.number()).stream())
+                .flatMap(bucket -> shard.replicas().openReplicas(bucket.number()).stream())
                 .toList();
     }
 
@@ -243,7 +230,7 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
 
     private void onFailure(StorageFailure failure) {
         if (failure.isQuarantine()) {
-            onQuarantine.run();
+            shard.onQuarantine();
         }
     }
 }

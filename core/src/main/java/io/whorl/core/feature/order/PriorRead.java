@@ -116,14 +116,11 @@ public class PriorRead implements Callback<Record> {
     private RequestParameters readOf(int quorum) {
         long now = shard.now();
         long timeoutNanos = (params.deadlineNanos() - now) / (write.isTouch() ? TOUCH_TIME_DIVISOR : TIME_DIVISOR);
-        return new RequestParameters(
+        return RequestParameters.ofReplicas(
                 params.replicaId(),
                 params.bucket(),
                 params.key(),
                 params.isLocal() ? params.quorum() : quorum,
-                true,
-                false,
-                1,
                 now + timeoutNanos);
     }
 
@@ -145,7 +142,7 @@ public class PriorRead implements Callback<Record> {
     }
 
     protected final QuorumRecord unconfirmed() {
-        return new QuorumRecord(null, readAt, isClockKnown);
+        return new QuorumRecord(null, readAt, isClockKnown, false);
     }
 
     protected void proceed(QuorumRecord read) {

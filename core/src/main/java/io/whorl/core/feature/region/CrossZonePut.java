@@ -13,7 +13,6 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.quorum.QuorumVerdict;
 import io.whorl.core.quorum.SlotTally;
-import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.NodeId;
 
 /**
@@ -81,10 +80,7 @@ final class CrossZonePut implements ForwardedWrite {
     }
 
     private boolean maySlotsChange() {
-        Layout layout = shard.state().layout();
-        return layout.target().isPresent()
-                || !layout.resizes().isEmpty()
-                || !layout.moves().isEmpty();
+        return shard.state().layout().hasMovesLeft();
     }
 
     @Override

@@ -89,8 +89,8 @@ public final class ZoneForwards {
             return;
         }
         long deadline = shard.now() + params.remainingNanos(shard) / OWN_ZONE_TIME_DIVISOR;
-        RequestParameters read = new RequestParameters(
-                params.replicaId(), params.bucket(), params.key(), ReplicaSlots.LOCAL_QUORUM, true, false, 1, deadline);
+        RequestParameters read = RequestParameters.ofReplicas(
+                params.replicaId(), params.bucket(), params.key(), ReplicaSlots.LOCAL_QUORUM, deadline);
         QuorumGet.readZone(shard, read, Callback.of(next, failure -> {
             if (QuorumGet.isFatal(failure)) {
                 write.onFailure(failure);

@@ -6,7 +6,6 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
-import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;
 import io.whorl.core.message.consensus.RegisterAge;
 import io.whorl.core.message.value.Callback;
@@ -86,22 +85,11 @@ public final class RegisterChange implements RegisterRequestTable.ResponseListen
      * arrives, unless it has already done so in its term, and the change would take one more round trip.
      */
     static void prefetch(RegisterContext context, RegisterCommand read, RegisterSlots slots) {
+        RegisterCommand prefetch = read.withExpected(GetPurpose.PREFETCH.code());
         context.leaders(slots.completeNodes()).stream()
                 .findFirst()
                 .ifPresent(writer -> context.send(
-                        writer,
-                        new RegisterWriterRequest(
-                                context.requests().nextNumber(),
-                                read.replicaId(),
-                                RegisterOperationType.GET,
-                                read.key(),
-                                GetPurpose.PREFETCH.code(),
-                                read.operationId(),
-                                null,
-                                Math.max(1, read.deadlineNanos() - context.now()),
-                                read.attributes(),
-                                false,
-                                0)));
+                        writer, prefetch.toRequest(context.requests().nextNumber(), context.now())));
     }
 
     static Failure unavailable(RegisterContext context, RegisterSlots slots) {
@@ -144,21 +132,7 @@ public final class RegisterChange implements RegisterRequestTable.ResponseListen
         wasWriterSilent = context.isSilent(writer);
         long number = context.requests().add(this);
         attempts.add(number);
-        context.sendToWriter(
-                writer,
-                new RegisterWriterRequest(
-                        number,
-                        command.replicaId(),
-                        command.type(),
-                        command.key(),
-                        command.expected(),
-                        command.operationId(),
-                        command.value(),
-                        Math.max(1, command.deadlineNanos() - sentAt),
-                        command.attributes(),
-                        command.sparesLock(),
-                        command.priority()),
-                command.deadlineNanos());
+        context.sendToWriter(writer, command.toRequest(number, sentAt), command.deadlineNanos());
     }
 
     /** Returns the preferred nodes, or all if none is preferred. */
@@ -186,7 +160,7 @@ public final class RegisterChange implements RegisterRequestTable.ResponseListen
     }
 
     private void expire() {
-        boolean neverApplied = attempts.isEmpty() && !command.maybeSent();
+        boolean neverApplied = attempts.isEmpty() && !command.operation().maybeSent();
         fail(
                 neverApplied
                         ? RequestFailures.overloaded(
@@ -261,7 +235,9 @@ public final class RegisterChange implements RegisterRequestTable.ResponseListen
                 context.slots(command.replicaId()).filter(slots -> unableReplicas.containsAll(slots.completeNodes()));
         if (slotsIfAllUnable.isPresent() && command.type() == RegisterOperationType.SETTLE) {
             succeed(new RegisterResult(false, 0, null));
-        } else if (slotsIfAllUnable.isPresent() && attempts.isEmpty() && !command.maybeSent()) {
+        } else if (slotsIfAllUnable.isPresent()
+                && attempts.isEmpty()
+                && !command.operation().maybeSent()) {
             int majority = majorityOf(slotsIfAllUnable.get());
             fail(new GeneralFailure(FailureType.QUORUM_UNAVAILABLE, Outcome.NOT_APPLIED, 0, majority, lastRejection));
         } else if (isOutlastedByReservations()) {
@@ -281,13 +257,13 @@ public final class RegisterChange implements RegisterRequestTable.ResponseListen
         return lastRejection.equals(RegisterReservations.RESERVED)
                 && command.type() != RegisterOperationType.GET
                 && attempts.isEmpty()
-                && !command.maybeSent()
+                && !command.operation().maybeSent()
                 && command.deadlineNanos() - context.now() < (context.now() - sentAt) / 2;
     }
 
     private void onNotApplied(RegisterWriterResponse response) {
         boolean isPut = command.type() == RegisterOperationType.PUT_IF_ABSENT;
-        boolean onlyAttempt = attempts.size() == 1 && !command.maybeSent();
+        boolean onlyAttempt = attempts.size() == 1 && !command.operation().maybeSent();
         boolean isCertain = onlyAttempt
                 || command.type() == RegisterOperationType.SETTLE
                 || command.type() == RegisterOperationType.GET
@@ -305,7 +281,7 @@ public final class RegisterChange implements RegisterRequestTable.ResponseListen
                     "the register has changed since the operation was first sent: either the operation was"
                             + " applied and then overwritten, or it will never be applied. Read the register"
                             + " to get its current value"));
-        } else if (isPut && response.value() == null && !command.fixedBound()) {
+        } else if (isPut && response.value() == null && !command.operation().fixedBound()) {
             raiseBound(response.version());
         } else {
             succeed(new RegisterResult(

@@ -1,100 +1,74 @@
 package io.whorl.core.feature.register;
 
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
+import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.ring.ReplicaId;
 
 /**
  * A caller's operation on a register, with its partition and its deadline.
  *
- * @param replicaId the bucket and partition of the register
- * @param key the register's key
- * @param type the type of the operation
- * @param expected see {@link io.whorl.core.message.RegisterMessage.RegisterWriterRequest}
- * @param operationId the caller's id for the operation; not 0
- * @param value the new value; null for none
- * @param maybeSent whether any node or client may have sent the operation before. If so, a rejection does not prove
- *     that the operation never took effect
- * @param after see {@link RegisterOperation}
- * @param fixedBound see {@link RegisterOperation}
- * @param sparesLock see {@link RegisterOperation}
+ * @param replicaId the bucket and the partition of the register
+ * @param operation what to do; {@code attributes} takes the place of its time to live
  * @param deadlineNanos the deadline, in the lane's monotonic time
  * @param attributes the attributes of the new value
- * @param priority see {@link RegisterOperation}
  */
 public record RegisterCommand(
-        ReplicaId replicaId,
-        byte[] key,
-        RegisterOperationType type,
-        long expected,
-        long operationId,
-        byte[] value,
-        boolean maybeSent,
-        long after,
-        boolean fixedBound,
-        boolean sparesLock,
-        long deadlineNanos,
-        RegisterAttributes attributes,
-        long priority) {
+        ReplicaId replicaId, RegisterOperation operation, long deadlineNanos, RegisterAttributes attributes) {
 
-    /** Creates a command about whose earlier attempts only {@code expected} is known. */
-    public RegisterCommand(
-            ReplicaId replicaId,
-            byte[] key,
-            RegisterOperationType type,
-            long expected,
-            long operationId,
-            byte[] value,
-            boolean maybeSent,
-            long deadlineNanos) {
-        this(
-                replicaId,
-                key,
-                type,
-                expected,
-                operationId,
-                value,
-                maybeSent,
-                0,
-                false,
-                false,
-                deadlineNanos,
-                RegisterAttributes.NONE,
-                0);
+    /** Returns a get that a node makes for itself. */
+    public static RegisterCommand get(ReplicaId id, byte[] key, GetPurpose purpose, long deadlineNanos) {
+        RegisterOperation get = new RegisterOperation(key, RegisterOperationType.GET, purpose.code(), 1, null, false);
+        return new RegisterCommand(id, get, deadlineNanos, RegisterAttributes.NONE);
+    }
+
+    public RegisterOperationType type() {
+        return operation.type();
+    }
+
+    public byte[] key() {
+        return operation.key();
+    }
+
+    public byte[] value() {
+        return operation.value();
     }
 
     /** Returns a version that is lower than that of any change which an attempt of this operation can make. */
     long lowerBound() {
-        return Math.max(expected, after);
+        return Math.max(operation.expected(), operation.after());
     }
 
     GetPurpose purpose() {
-        return GetPurpose.of(type, expected);
+        return GetPurpose.of(type(), operation.expected());
     }
 
     RegisterCommand withExpected(long version) {
-        return with(version, after);
+        return with(version, operation.after());
     }
 
     /** Returns this command, given that none of its attempts has made a change up to the given version. */
     RegisterCommand unappliedUpTo(long version) {
-        return with(expected, Math.max(after, version));
+        return with(operation.expected(), Math.max(operation.after(), version));
     }
 
     private RegisterCommand with(long expected, long after) {
-        return new RegisterCommand(
+        return new RegisterCommand(replicaId, operation.withVersions(expected, after), deadlineNanos, attributes);
+    }
+
+    /** Returns the message that asks the partition's writer to execute this command. */
+    RegisterWriterRequest toRequest(long number, long now) {
+        return new RegisterWriterRequest(
+                number,
                 replicaId,
-                key,
-                type,
-                expected,
-                operationId,
-                value,
-                maybeSent,
-                after,
-                fixedBound,
-                sparesLock,
-                deadlineNanos,
+                type(),
+                key(),
+                operation.expected(),
+                operation.operationId(),
+                value(),
+                Math.max(1, deadlineNanos - now),
                 attributes,
-                priority);
+                operation.sparesLock(),
+                operation.priority());
     }
 }

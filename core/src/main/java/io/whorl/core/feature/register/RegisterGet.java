@@ -22,19 +22,18 @@ final class RegisterGet {
     private final Callback<RegisterResult> callback;
     private boolean ended;
 
-    private RegisterGet(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
+    RegisterGet(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
         this.context = context;
         this.command = command;
         this.callback = callback;
     }
 
     /** Starts a read. The callback is notified of the outcome by the deadline. */
-    static void begin(RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
-        RegisterGet get = new RegisterGet(context, command, callback);
-        if (command.priority() != 0 || command.purpose() == GetPurpose.RESERVE_TO_CHANGE) {
-            get.askWriter();
+    void begin() {
+        if (command.operation().priority() != 0 || command.purpose() == GetPurpose.RESERVE_TO_CHANGE) {
+            askWriter();
         } else {
-            context.slots(command.replicaId()).ifPresentOrElse(get::ask, get::askWriter);
+            context.slots(command.replicaId()).ifPresentOrElse(this::ask, this::askWriter);
         }
     }
 

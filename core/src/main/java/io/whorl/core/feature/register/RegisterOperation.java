@@ -13,7 +13,8 @@ import io.whorl.core.ring.ReplicaId;
  *     caller had seen before it first sent the operation. For a get, the code of a {@link GetPurpose}
  * @param operationId the caller's id for the operation; not 0
  * @param value the new value; null for none
- * @param maybeSent whether the operation may have been sent before
+ * @param maybeSent whether any node or client may have sent the operation before. If so, a rejection does not prove
+ *     that the operation never took effect
  * @param after a version that is lower than that of any change which an attempt of this operation can make; 0 if unknown
  * @param timeToLiveMillis the time to live of the new value; 0 if it never expires. It is relative, so that a client's
  *     clock does not matter
@@ -56,18 +57,7 @@ public record RegisterOperation(
 
     /** Returns this operation as one of the transaction with the given priority. */
     public RegisterOperation withPriority(long transaction) {
-        return new RegisterOperation(
-                key,
-                type,
-                expected,
-                operationId,
-                value,
-                maybeSent,
-                after,
-                timeToLiveMillis,
-                fixedBound,
-                sparesLock,
-                transaction);
+        return with(expected, maybeSent, after, fixedBound, sparesLock, transaction);
     }
 
     /** Returns this get, marked to ask further nodes if the first ones run a release that reports no age. */
@@ -110,40 +100,21 @@ public record RegisterOperation(
 
     /** Returns this operation, marked as one that may have been sent before. */
     public RegisterOperation asRetry() {
-        return new RegisterOperation(
-                key,
-                type,
-                expected,
-                operationId,
-                value,
-                true,
-                after,
-                timeToLiveMillis,
-                fixedBound,
-                sparesLock,
-                priority);
+        return with(expected, true, after, fixedBound, sparesLock, priority);
     }
 
     /** Returns this change, which does not apply if the register holds a lock. */
     public RegisterOperation sparingLock() {
-        return new RegisterOperation(
-                key,
-                type,
-                expected,
-                operationId,
-                value,
-                maybeSent,
-                after,
-                timeToLiveMillis,
-                fixedBound,
-                true,
-                priority);
+        return with(expected, maybeSent, after, fixedBound, true, priority);
     }
 
     /** Returns this putIfAbsent, which applies only if the register was removed no later than the given version. */
     public RegisterOperation withFixedBound(long version) {
-        return new RegisterOperation(
-                key, type, version, operationId, value, maybeSent, after, timeToLiveMillis, true, sparesLock, priority);
+        return with(version, maybeSent, after, true, sparesLock, priority);
+    }
+
+    RegisterOperation withVersions(long newExpected, long newAfter) {
+        return with(newExpected, maybeSent, newAfter, fixedBound, sparesLock, priority);
     }
 
     /**
@@ -152,19 +123,22 @@ public record RegisterOperation(
      * @param attributes the attributes of the new value, with the expiry that results from the time to live
      */
     public RegisterCommand toCommand(ReplicaId id, long deadlineNanos, RegisterAttributes attributes) {
-        return new RegisterCommand(
-                id,
+        return new RegisterCommand(id, this, deadlineNanos, attributes);
+    }
+
+    private RegisterOperation with(
+            long version, boolean maybeSent, long after, boolean fixedBound, boolean sparesLock, long priority) {
+        return new RegisterOperation(
                 key,
                 type,
-                expected,
+                version,
                 operationId,
                 value,
                 maybeSent,
                 after,
+                timeToLiveMillis,
                 fixedBound,
                 sparesLock,
-                deadlineNanos,
-                attributes,
                 priority);
     }
 }

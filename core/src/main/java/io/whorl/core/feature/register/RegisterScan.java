@@ -8,7 +8,6 @@ import io.whorl.core.feature.register.RegisterListing.RegisterCopies;
 import io.whorl.core.feature.register.RegisterPage.ScannedRegister;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.RegisterMessage.ListedRegister;
-import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.message.value.Callback;
@@ -208,12 +207,7 @@ public final class RegisterScan implements RegisterRequestTable.ResponseListener
         if (bugs.has(PlantedBug.MINORITY_RECORD_LISTED)) {
             return true;
         }
-        return slots.isMajority(node -> {
-            ListedRegister copy = copies.byNode.get(node);
-            return copy != null
-                    && copy.version() == record.version()
-                    && copy.term().equals(record.term());
-        });
+        return slots.isMajority(node -> record.isSameAs(copies.byNode.get(node)));
     }
 
     /** Adds the decided candidates to the page in key order, and then ends the page or reads the next candidates. */
@@ -251,8 +245,7 @@ public final class RegisterScan implements RegisterRequestTable.ResponseListener
     }
 
     private void read(ScanCandidate candidate) {
-        RegisterCommand get =
-                new RegisterCommand(id, candidate.key, RegisterOperationType.GET, 0, 1, null, false, deadline);
+        RegisterCommand get = RegisterCommand.get(id, candidate.key, GetPurpose.PLAIN, deadline);
         ResolvingOperation.begin(context, get, Callback.of(result -> onRead(candidate, result), this::fail));
     }
 

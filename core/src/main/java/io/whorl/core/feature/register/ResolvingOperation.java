@@ -28,7 +28,7 @@ public final class ResolvingOperation implements Callback<RegisterResult> {
     public static void beginUnresolved(
             RegisterContext context, RegisterCommand command, Callback<RegisterResult> callback) {
         if (command.type() == RegisterOperationType.GET) {
-            RegisterGet.begin(context, command, callback);
+            new RegisterGet(context, command, callback).begin();
         } else {
             RegisterChange.begin(context, command, callback);
         }
@@ -38,7 +38,7 @@ public final class ResolvingOperation implements Callback<RegisterResult> {
     public void onSuccess(RegisterResult result) {
         if (!result.attributes().intent()) {
             callback.onSuccess(result);
-        } else if (command.priority() != 0 && command.purpose().maintainsReservation()) {
+        } else if (command.operation().priority() != 0 && command.purpose().maintainsReservation()) {
             // A writer of an older release has executed a plain get. Resolving could abort the caller's own
             // transaction.
             callback.onSuccess(new RegisterResult(false, 0, null));

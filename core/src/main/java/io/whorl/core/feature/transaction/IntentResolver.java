@@ -36,7 +36,8 @@ public final class IntentResolver {
     private final long deadline;
     private final Callback<RegisterResult> callback;
 
-    private IntentResolver(
+    /** @param callback receives a later state of the register, as a get would. That state may be another intent */
+    public IntentResolver(
             TransactionContext context,
             RegisterAddress register,
             RegisterResult found,
@@ -50,21 +51,7 @@ public final class IntentResolver {
         this.callback = callback;
     }
 
-    /**
-     * Starts to resolve an intent.
-     *
-     * @param callback receives a later state of the register, as a get would. That state may be another intent
-     */
-    public static void begin(
-            TransactionContext context,
-            RegisterAddress register,
-            RegisterResult found,
-            long deadlineNanos,
-            Callback<RegisterResult> callback) {
-        new IntentResolver(context, register, found, deadlineNanos, callback).awaitDecision();
-    }
-
-    private void awaitDecision() {
+    public void begin() {
         context.count(Counter.TRANSACTION_WAITS);
         PlantedBugs bugs = context.bugs();
         if (bugs.has(PlantedBug.READ_THROUGH_PENDING)) {
@@ -85,8 +72,7 @@ public final class IntentResolver {
         if (failure instanceof GeneralFailure general) {
             String detail =
                     "a transaction is changing the register, and its outcome cannot be read: " + general.detail();
-            callback.onFailure(new GeneralFailure(
-                    general.kind(), general.outcome(), general.responded(), general.required(), detail));
+            callback.onFailure(general.withDetail(detail));
         } else {
             callback.onFailure(failure);
         }

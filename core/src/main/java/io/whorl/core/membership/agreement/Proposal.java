@@ -82,11 +82,6 @@ public record Proposal(
         return accepted.map(Acceptance::state).orElse(ownState);
     }
 
-    /** Returns the voters that have not responded in this phase. */
-    public List<NodeId> missing() {
-        return voters.stream().filter(voter -> !responded.contains(voter)).toList();
-    }
-
     /** Returns the proposal after a promise. Duplicates and promises for another ballot or phase are ignored. */
     public Proposal on(NodeId from, Promise promise) {
         if (phase != ProposalPhase.PREPARING || !isExpected(from, promise.epoch(), promise.ballot())) {

@@ -22,10 +22,4 @@ public record MemberLiveness(
         long refutationCounter,
         boolean connected,
         boolean direct,
-        long roundTripNanos) {
-
-    /** Returns true if requests should prefer other nodes. */
-    public boolean isDegraded() {
-        return status != PeerStatus.ALIVE || !direct;
-    }
-}
+        long roundTripNanos) {}

@@ -120,7 +120,7 @@ final class Prober {
         send(
                 from,
                 processIncarnation,
-                new PingAck(probe.number(), table.refutationCounter(), table.updatesFor(from), 0));
+                new PingAck(probe.number(), table.refutationCounter(), table.updatesFor(from), 0, 0, false));
     }
 
     /** Probes a member on behalf of another, or sends a nack immediately if that is not possible. */

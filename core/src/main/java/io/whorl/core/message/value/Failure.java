@@ -44,6 +44,10 @@ public sealed interface Failure {
         public GeneralFailure withOutcome(Outcome other) {
             return new GeneralFailure(kind, other, responded, required, detail);
         }
+
+        public GeneralFailure withDetail(String other) {
+            return new GeneralFailure(kind, outcome, responded, required, other);
+        }
     }
 
     /**

@@ -41,16 +41,12 @@ final class AutomaticRemoval {
     private final Set<NodeId> kept = new TreeSet<>();
 
     AutomaticRemoval(
-            NodeContext context,
-            MembershipHost membershipHost,
-            DataLossReporter losses,
-            LivenessTable liveness,
-            Lane lane) {
+            NodeContext context, MembershipHost membershipHost, DataLossReporter losses, LivenessTable liveness) {
         this.context = context;
         this.membershipHost = membershipHost;
         this.losses = losses;
         this.liveness = liveness;
-        this.lane = lane;
+        this.lane = context.guardedLane();
         this.maxDowntimeNanos = context.options()
                 .find(NodeOptions.REMOVE_AFTER)
                 .map(Duration::toNanos)

@@ -219,11 +219,11 @@ public final class ChangeSubmitter {
     }
 
     private long deadlineIn(long timeoutNanos) {
-        return context.ports().cluster().nanoTime() + timeoutNanos;
+        return context.now() + timeoutNanos;
     }
 
     private long nanosUntil(long deadline) {
-        return Math.max(1, deadline - context.ports().cluster().nanoTime());
+        return Math.max(1, deadline - context.now());
     }
 
     private boolean failIfEnded(Callback<?> callback) {

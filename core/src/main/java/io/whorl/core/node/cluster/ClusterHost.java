@@ -5,7 +5,6 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.node.runtime.ConnectionTable;
-import io.whorl.core.node.runtime.GuardedLane;
 import io.whorl.core.node.runtime.LivenessTable;
 import io.whorl.core.node.runtime.NodeContext;
 import io.whorl.core.node.runtime.Outbox;
@@ -60,8 +59,7 @@ public final class ClusterHost implements ClusterLink {
         this.dataReports = new DataReportExchange(context, connections, outbox, shards, losses, hintBudget);
         this.drainProtocol = new DrainProtocol(context, connections, liveness, outbox, shards);
         this.readiness = new ReadinessTracker(context, outbox);
-        this.moves = new MoveProposer(
-                context, this, hintBudget, new GuardedLane(context.ports().cluster(), context::runGuarded));
+        this.moves = new MoveProposer(context, this, hintBudget);
         this.formerPeers = new FormerPeers(context, connections, this::forget);
         this.problems = new MembershipProblems(context, connections);
         this.ephemeralLeave = new EphemeralLeave(context, connections, this);
@@ -82,7 +80,7 @@ public final class ClusterHost implements ClusterLink {
 
     /** Starts to discover or bootstrap the cluster. */
     public void start() {
-        context.ports().cluster().execute(() -> context.runGuarded(membership::start));
+        context.guardedLane().execute(membership::start);
     }
 
     /** See {@link EphemeralLeave#start}. Called on the cluster lane. */

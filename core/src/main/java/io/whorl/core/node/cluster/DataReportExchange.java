@@ -18,7 +18,6 @@ import io.whorl.core.node.shard.Shard;
 import io.whorl.core.node.shard.ShardGroup;
 import io.whorl.core.repair.RepairStatus;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.store.StoredSize;
@@ -29,10 +28,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -228,8 +225,7 @@ public final class DataReportExchange {
     }
 
     private List<NodeId> otherMembers(ClusterState state) {
-        return state.members().stream()
-                .map(Member::id)
+        return state.memberIds().stream()
                 .filter(member -> !member.equals(context.id()))
                 .toList();
     }
@@ -339,28 +335,23 @@ public final class DataReportExchange {
     }
 
     private void buildReport(long requestId, Consumer<DataReport> callback) {
-        Queue<LaneStatus> statuses = new ConcurrentLinkedQueue<>();
-        AtomicInteger remaining = new AtomicInteger(shards.size());
-        shards.collectStatus(status -> {
-            statuses.add(status);
-            if (remaining.decrementAndGet() == 0) {
-                int unfinished =
-                        statuses.stream().mapToInt(LaneStatus::unreadyReplicas).sum();
-                long hints = hintBudget.targets().stream()
-                        .mapToLong(target -> target.count())
-                        .sum();
-                DamageReport damage = new DamageReport(
-                        statuses.stream()
-                                .flatMap(lane -> lane.damagedReplicas().stream())
-                                .toList(),
-                        statuses.stream()
-                                .flatMap(lane -> lane.lagging(this::isBetweenReachableReaders).stream())
-                                .toList(),
-                        survey.isStopping());
-                callback.accept(
-                        new DataReport(requestId, isPersistent, unfinished, hints, localCounts, Optional.of(damage)));
-            }
-        });
+        shards.collectStatus(ShardGroup.collector(shards.size(), statuses -> {
+            int unfinished =
+                    statuses.stream().mapToInt(LaneStatus::unreadyReplicas).sum();
+            long hints = hintBudget.targets().stream()
+                    .mapToLong(target -> target.count())
+                    .sum();
+            DamageReport damage = new DamageReport(
+                    statuses.stream()
+                            .flatMap(lane -> lane.damagedReplicas().stream())
+                            .toList(),
+                    statuses.stream()
+                            .flatMap(lane -> lane.lagging(this::isBetweenReachableReaders).stream())
+                            .toList(),
+                    survey.isStopping());
+            callback.accept(
+                    new DataReport(requestId, isPersistent, unfinished, hints, localCounts, Optional.of(damage)));
+        }));
     }
 
     private boolean isBetweenReachableReaders(RepairStatus repair) {

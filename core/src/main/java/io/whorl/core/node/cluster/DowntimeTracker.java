@@ -44,10 +44,7 @@ final class DowntimeTracker {
      * @return the members that have been dead for too long, in the order in which they died
      */
     List<NodeId> findOverdue(long now, ClusterState state, List<MemberSnapshot> liveness, NodeId self) {
-        TreeSet<NodeId> members = new TreeSet<>();
-        state.members().stream()
-                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
-                .forEach(member -> members.add(member.id()));
+        TreeSet<NodeId> members = new TreeSet<>(state.unremovedIds());
         long responding = members.contains(self) ? 1 : 0;
         TreeSet<NodeId> dead = new TreeSet<>();
         for (MemberSnapshot snapshot : liveness) {

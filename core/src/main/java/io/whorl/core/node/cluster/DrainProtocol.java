@@ -11,13 +11,10 @@ import io.whorl.core.node.runtime.Outbox;
 import io.whorl.core.node.shard.Shard;
 import io.whorl.core.node.shard.ShardGroup;
 import io.whorl.core.ring.NodeId;
-import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -111,7 +108,7 @@ public final class DrainProtocol {
         Predicate<Shard> hasResigned = shard -> shard.roles().resign();
         testAllShards(hasResigned, done -> {
             if (done || context.hasEnded()) {
-                firstGoodbyeAt = context.ports().cluster().nanoTime();
+                firstGoodbyeAt = context.now();
                 poll(0, drained);
             } else {
                 retry(delayNanos, next -> resign(next, drained));
@@ -139,7 +136,7 @@ public final class DrainProtocol {
     }
 
     private void sendGoodbyes() {
-        long now = context.ports().cluster().nanoTime();
+        long now = context.now();
         for (NodeId peer : connections.nodes()) {
             long incarnation = connections.incarnation(peer).orElse(0);
             SentGoodbye last = sentGoodbyes.get(peer);
@@ -161,7 +158,7 @@ public final class DrainProtocol {
      * suspected peers after a short time, because waiting for them would be futile.
      */
     private boolean isReleased() {
-        boolean skipsSuspects = context.ports().cluster().nanoTime() - firstGoodbyeAt >= SUSPECT_WAIT_NANOS;
+        boolean skipsSuspects = context.now() - firstGoodbyeAt >= SUSPECT_WAIT_NANOS;
         for (NodeId peer : connections.nodes()) {
             OptionalLong incarnation = connections.incarnation(peer);
             boolean responds = connections.supportsGoodbye(peer) && !(skipsSuspects && liveness.isSuspect(peer));
@@ -220,18 +217,8 @@ public final class DrainProtocol {
 
     /** Evaluates a condition on every lane, and reports on the cluster lane whether it holds on all of them. */
     private void testAllShards(Predicate<Shard> condition, Consumer<Boolean> callback) {
-        List<Shard> allShards = shards.all();
-        AtomicInteger remaining = new AtomicInteger(allShards.size());
-        AtomicBoolean holdsOnAll = new AtomicBoolean(true);
-        for (Shard shard : allShards) {
-            shard.runEvenIfStopped(() -> {
-                if (!shard.requests.isStopped() && !condition.test(shard)) {
-                    holdsOnAll.set(false);
-                }
-                if (remaining.decrementAndGet() == 0) {
-                    context.ports().cluster().execute(() -> callback.accept(holdsOnAll.get()));
-                }
-            });
-        }
+        shards.gather(
+                shard -> shard.requests.isStopped() || condition.test(shard),
+                results -> context.ports().cluster().execute(() -> callback.accept(!results.contains(false))));
     }
 }

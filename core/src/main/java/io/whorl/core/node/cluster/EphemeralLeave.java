@@ -2,7 +2,6 @@ package io.whorl.core.node.cluster;
 
 import io.whorl.core.membership.LastCopyCheck;
 import io.whorl.core.message.value.Callback;
-import io.whorl.core.message.value.Failure;
 import io.whorl.core.node.runtime.ConnectionTable;
 import io.whorl.core.node.runtime.NodeContext;
 import io.whorl.core.ring.Member;
@@ -158,9 +157,7 @@ final class EphemeralLeave {
      */
     private boolean isClusterClosing(ClusterState state) {
         boolean isDeserted = cluster.membership().now() - successorSeenAt >= RECONNECT_NANOS
-                && state.members().stream()
-                        .anyMatch(member -> member.status() != Member.MembershipStatus.REMOVED
-                                && connections.hasClosed(member.id()));
+                && state.unremovedIds().stream().anyMatch(connections::hasClosed);
         return isDeserted
                 || stayingMembers(state).isEmpty()
                 || 2 * state.voters().stream().filter(connections::hasClosed).count()
@@ -193,18 +190,11 @@ final class EphemeralLeave {
 
     private void propose(ClusterChange change) {
         if (inFlight.add(change)) {
-            cluster.membership().change(change, PROPOSAL_TIMEOUT_NANOS, new Callback<>() {
-                @Override
-                public void onSuccess(ClusterState state) {
-                    inFlight.remove(change);
-                }
-
-                @Override
-                public void onFailure(Failure failure) {
-                    inFlight.remove(change);
-                    LOG.debug("Node {}: {} was not applied: {}", context.id(), change, failure.detail());
-                }
-            });
+            cluster.membership()
+                    .change(change, PROPOSAL_TIMEOUT_NANOS, Callback.of(state -> inFlight.remove(change), failure -> {
+                        inFlight.remove(change);
+                        LOG.debug("Node {}: {} was not applied: {}", context.id(), change, failure.detail());
+                    }));
         }
     }
 

@@ -84,8 +84,7 @@ public final class EphemeralRemoval {
         if (known != null
                 && newer.members().stream()
                         .anyMatch(member -> known.member(member.id()).isEmpty())) {
-            superseded = known.members().stream()
-                    .map(Member::id)
+            superseded = known.memberIds().stream()
                     .filter(membership.departures()::contains)
                     .toList();
         }
@@ -109,9 +108,7 @@ public final class EphemeralRemoval {
     /** An ephemeral node also counts the closed members without a directory, because they would keep it from becoming ready. */
     private Stream<NodeId> ephemeralMembers() {
         return context.state().stream()
-                .flatMap(state -> state.members().stream())
-                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
-                .map(Member::id)
+                .flatMap(state -> state.unremovedIds().stream())
                 .filter(member -> isEphemeral(member)
                         || superseded.contains(member)
                         || (membership.isEphemeral() && hasLostData(member)));
@@ -122,10 +119,8 @@ public final class EphemeralRemoval {
     }
 
     private void remember(ClusterState state) {
-        List<NodeId> members = state.members().stream()
-                .map(Member::id)
-                .filter(this::isEphemeral)
-                .toList();
+        List<NodeId> members =
+                state.memberIds().stream().filter(this::isEphemeral).toList();
         if (!members.equals(remembered) && StorageFailure.runUnlessFull(() -> store.saveEphemeralMembers(members))) {
             remembered = members;
         }

@@ -17,7 +17,6 @@ import io.whorl.core.node.runtime.MemberSnapshot;
 import io.whorl.core.node.runtime.NodeContext;
 import io.whorl.core.node.shard.Shard;
 import io.whorl.core.node.shard.ShardGroup;
-import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
@@ -54,13 +53,13 @@ public final class FailureDetectorHost {
     private long timerAt;
     private boolean isBeaconScheduled;
 
-    FailureDetectorHost(NodeContext context, LivenessTable table, ShardGroup shards, HintBudget hintBudget, Lane lane) {
+    FailureDetectorHost(NodeContext context, LivenessTable table, ShardGroup shards, HintBudget hintBudget) {
         this.context = context;
         this.table = table;
         this.shards = shards;
         this.hintReports = table.hintReports();
         this.hintBudget = hintBudget;
-        this.lane = lane;
+        this.lane = context.guardedLane();
         this.origin = lane.nanoTime();
         this.settings = NodeOptions.liveness(context.options());
         this.detector = new FailureDetector(
@@ -74,8 +73,7 @@ public final class FailureDetectorHost {
     }
 
     void setMembers(ClusterState state) {
-        TreeSet<NodeId> members = new TreeSet<>();
-        state.members().stream().map(Member::id).forEach(members::add);
+        TreeSet<NodeId> members = new TreeSet<>(state.memberIds());
         detector.setMembers(now(), members);
         detector.setZones(state::zoneOf);
         hintReports.setMembers(members);

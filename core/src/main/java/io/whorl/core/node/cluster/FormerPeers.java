@@ -37,7 +37,7 @@ final class FormerPeers {
     }
 
     private void scheduleCheck() {
-        context.ports().cluster().schedule(CHECK_INTERVAL_NANOS, () -> context.runGuarded(this::check));
+        context.guardedLane().schedule(CHECK_INTERVAL_NANOS, this::check);
     }
 
     private void check() {

@@ -70,7 +70,7 @@ public final class IdentityGuard {
         this.readiness = readiness;
         this.probeIds =
                 new AtomicLong(context.ports().random().fork("identities").nextLong());
-        this.startedAt = now();
+        this.startedAt = context.now();
     }
 
     /**
@@ -101,7 +101,7 @@ public final class IdentityGuard {
         processes.computeIfPresent(
                 peer,
                 (id, process) -> process.incarnation == incarnation
-                        ? new PeerProcess(incarnation, false, now(), Optional.empty())
+                        ? new PeerProcess(incarnation, false, context.now(), Optional.empty())
                         : process);
     }
 
@@ -173,8 +173,8 @@ public final class IdentityGuard {
                     HandshakeRejectionType.IDENTITY_IN_USE,
                     identityInUseMessage(peer.node(), runningAddress, peer.address())));
         }
-        long sentAt = pendingProbe.map(IdentityProbe::sentAt).orElseGet(this::now);
-        if (now() - sentAt > PROBE_TIMEOUT_NANOS && runningAddress.equals(peer.address())) {
+        long sentAt = pendingProbe.map(IdentityProbe::sentAt).orElseGet(context::now);
+        if (context.now() - sentAt > PROBE_TIMEOUT_NANOS && runningAddress.equals(peer.address())) {
             return Optional.empty();
         }
         sendProbe(peer.node(), first, new IdentityProbe(peer.incarnation(), probeIds.incrementAndGet(), sentAt, false));
@@ -210,7 +210,7 @@ public final class IdentityGuard {
                 .map(Member::address)
                 .filter(knownAddress -> knownAddress.port() != 0
                         && !new PeerHandshake(peer, reachedAt).contact().isAt(knownAddress))
-                .filter(knownAddress -> now() - absentSince < RETURN_GRACE_NANOS)
+                .filter(knownAddress -> context.now() - absentSince < RETURN_GRACE_NANOS)
                 .map(knownAddress -> new HandshakeRejection(
                         HandshakeRejectionType.NOT_YET,
                         "node " + peer.node() + " is known at " + knownAddress + ". Its new address " + peer.address()
@@ -225,10 +225,6 @@ public final class IdentityGuard {
                 + " stops. One data directory is a copy of the other; keep both until you know which. If this is the original,"
                 + " stop the other process. Start the copy as a separate cluster with copyOf(…), or give that process"
                 + " another, empty directory";
-    }
-
-    private long now() {
-        return context.ports().cluster().nanoTime();
     }
 
     /** Drops what is known about a node that is neither a member nor connected. */

@@ -105,9 +105,7 @@ final class KeyCountEstimator {
     /** Forgets the buckets that the state shows as dropped. */
     void forgetDropped(ClusterState state) {
         for (Map<Long, KeyCount> counts : members.values()) {
-            counts.keySet()
-                    .removeIf(bucket ->
-                            bucket <= state.epoch() && state.bucket(bucket).isEmpty());
+            counts.keySet().removeIf(state::wasDropped);
         }
     }
 }

@@ -17,7 +17,6 @@ import io.whorl.core.message.RetirementMessage;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.node.runtime.ConnectionTable;
-import io.whorl.core.node.runtime.GuardedLane;
 import io.whorl.core.node.runtime.LivenessTable;
 import io.whorl.core.node.runtime.NodeContext;
 import io.whorl.core.node.runtime.Outbox;
@@ -71,7 +70,7 @@ public final class MembershipHost implements MembershipContext {
         this.connections = connections;
         this.liveness = table;
         this.cluster = cluster;
-        this.lane = new GuardedLane(context.ports().cluster(), context::runGuarded);
+        this.lane = context.guardedLane();
         this.identityGuard = new IdentityGuard(context, this, cluster.readiness());
         this.rollbackGuard = new RollbackGuard(context);
         Config options = context.options();
@@ -89,10 +88,10 @@ public final class MembershipHost implements MembershipContext {
                         options.nanos(NodeOptions.MAX_OPTIONAL_WAIT),
                         options.find(NodeOptions.REPLACES),
                         options.find(NodeOptions.REJOINS)));
-        this.failureDetector = new FailureDetectorHost(context, table, shards, hintBudget, lane);
-        this.removal = new AutomaticRemoval(context, this, cluster.losses(), table, lane);
+        this.failureDetector = new FailureDetectorHost(context, table, shards, hintBudget);
+        this.removal = new AutomaticRemoval(context, this, cluster.losses(), table);
         this.ephemeralRemoval = new EphemeralRemoval(context, this, connections, table, removal);
-        this.retirement = new RetirementHost(context, connections, outbox, shards, lane, membership);
+        this.retirement = new RetirementHost(context, connections, outbox, shards, membership);
     }
 
     void start() {

@@ -2,7 +2,6 @@ package io.whorl.core.node.cluster;
 
 import io.whorl.core.node.runtime.ConnectionTable;
 import io.whorl.core.node.runtime.NodeContext;
-import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
 import java.util.ArrayList;
@@ -40,7 +39,7 @@ public final class MembershipProblems {
 
     /** Records a handshake with a node of another cluster that has the same name. The transport logs it. */
     public void onSecondCluster(String reason) {
-        secondCluster = Optional.of(new SecondCluster(reason, now()));
+        secondCluster = Optional.of(new SecondCluster(reason, context.now()));
     }
 
     public void onConnected(NodeId node) {
@@ -48,10 +47,7 @@ public final class MembershipProblems {
     }
 
     void onStateChanged(ClusterState previous, ClusterState newer) {
-        List<NodeId> members = newer.members().stream()
-                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
-                .map(Member::id)
-                .toList();
+        List<NodeId> members = newer.unremovedIds();
         leftBehind.removeIf(node -> !members.contains(node));
         boolean hasGrown = newer.removed().equals(previous.removed())
                 && members.stream().anyMatch(node -> previous.member(node).isEmpty());
@@ -65,7 +61,7 @@ public final class MembershipProblems {
     public List<String> current() {
         List<String> problems = new ArrayList<>();
         secondCluster
-                .filter(second -> now() - second.metAt() < REPORT_NANOS)
+                .filter(second -> context.now() - second.metAt() < REPORT_NANOS)
                 .ifPresent(second -> problems.add("a second cluster is running: " + second.reason()));
         describeLeftBehind().ifPresent(problems::add);
         return problems;
@@ -86,9 +82,5 @@ public final class MembershipProblems {
 
     private boolean hasClosed(NodeId node) {
         return connections.hasClosed(node) && !connections.isEphemeral(node);
-    }
-
-    private long now() {
-        return context.ports().cluster().nanoTime();
     }
 }

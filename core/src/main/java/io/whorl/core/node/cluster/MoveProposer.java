@@ -73,11 +73,11 @@ final class MoveProposer implements MoveReports {
     private boolean leaving;
     private boolean callersDone;
 
-    MoveProposer(NodeContext context, ClusterHost cluster, HintBudget hintBudget, Lane lane) {
+    MoveProposer(NodeContext context, ClusterHost cluster, HintBudget hintBudget) {
         this.context = context;
         this.cluster = cluster;
         this.hintBudget = hintBudget;
-        this.lane = lane;
+        this.lane = context.guardedLane();
         this.droppedReportedAt = lane.nanoTime();
         this.random = context.ports().random().fork("moves");
     }
@@ -195,20 +195,11 @@ final class MoveProposer implements MoveReports {
         proposed.removeAll(aborts);
         for (ClusterChange abort : aborts) {
             if (state.after(abort).verdict() == ClusterChange.APPLIED) {
-                cluster.membership()
-                        .change(
-                                abort,
-                                TIMEOUT_NANOS,
-                                Callback.of(
-                                        newState -> LOG.debug("Node {}: {} was applied", context.id(), abort),
-                                        failure -> {
-                                            // The lane repeats its proposal.
-                                            LOG.debug(
-                                                    "Node {}: {} was not applied: {}",
-                                                    context.id(),
-                                                    abort,
-                                                    failure.detail());
-                                        }));
+                // If it fails, the lane repeats its proposal.
+                Callback<ClusterState> log = Callback.of(
+                        newState -> LOG.debug("Node {}: {} was applied", context.id(), abort),
+                        failure -> LOG.debug("Node {}: {} was not applied: {}", context.id(), abort, failure.detail()));
+                cluster.membership().change(abort, TIMEOUT_NANOS, log);
             }
         }
     }
@@ -278,10 +269,8 @@ final class MoveProposer implements MoveReports {
      * thread.
      */
     boolean isLeaving() {
-        return context.state()
-                .flatMap(state -> state.member(context.id()))
-                .filter(member -> member.status() == Member.MembershipStatus.LEAVING)
-                .isPresent();
+        ClusterState state = context.newestState();
+        return state != null && state.has(context.id(), Member.MembershipStatus.LEAVING);
     }
 
     boolean isProposing() {

@@ -4,7 +4,7 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.node.runtime.NodeContext;
 import io.whorl.core.ring.ClusterLevel;
-import io.whorl.core.ring.Member;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,7 +34,7 @@ final class PendingLevelRaise {
     }
 
     private void attemptAfter(long delayNanos) {
-        context.ports().cluster().schedule(delayNanos, () -> context.runGuarded(this::attempt));
+        context.guardedLane().schedule(delayNanos, this::attempt);
     }
 
     /** While a member is down, the change is refused locally. */
@@ -49,14 +49,12 @@ final class PendingLevelRaise {
     }
 
     private boolean areAllKnownToSupportIt(ClusterState state) {
-        return state.members().stream()
-                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
-                .allMatch(member -> lastKnownLevel(member) >= ClusterLevel.SPARE_GATES);
+        return state.unremovedIds().stream().allMatch(member -> lastKnownLevel(member) >= ClusterLevel.SPARE_GATES);
     }
 
-    private int lastKnownLevel(Member member) {
-        return member.id().equals(context.id())
+    private int lastKnownLevel(NodeId member) {
+        return member.equals(context.id())
                 ? context.options().get(NodeOptions.LEVEL)
-                : cluster.connections().lastKnownLevel(member.id()).orElse(ClusterLevel.FIRST);
+                : cluster.connections().lastKnownLevel(member).orElse(ClusterLevel.FIRST);
     }
 }

@@ -34,7 +34,7 @@ public final class ReadinessTracker {
     ReadinessTracker(NodeContext context, Outbox outbox) {
         this.context = context;
         this.outbox = outbox;
-        this.startedAt = context.ports().cluster().nanoTime();
+        this.startedAt = context.now();
     }
 
     /** Starts waiting for connections. Called when the node has its first cluster state. */
@@ -51,15 +51,13 @@ public final class ReadinessTracker {
     /** Notifies the listener if all members are reachable. */
     public void announceIfConnected() {
         ClusterState state = context.newestState();
-        if (state != null && state.members().stream().map(Member::id).allMatch(outbox::isReachable)) {
+        if (state != null && state.memberIds().stream().allMatch(outbox::isReachable)) {
             announce();
         }
     }
 
     private void announceLater(int waits) {
-        context.ports()
-                .cluster()
-                .schedule(timeoutNanos(), () -> context.runGuarded(() -> announceUnlessWorthWaiting(waits - 1)));
+        context.guardedLane().schedule(timeoutNanos(), () -> announceUnlessWorthWaiting(waits - 1));
     }
 
     private long timeoutNanos() {
@@ -100,7 +98,7 @@ public final class ReadinessTracker {
     }
 
     private boolean hasTimeForAnotherWait() {
-        long waited = context.ports().cluster().nanoTime() - startedAt;
+        long waited = context.now() - startedAt;
         return waited + timeoutNanos() <= context.options().nanos(NodeOptions.MAX_OPTIONAL_WAIT);
     }
 

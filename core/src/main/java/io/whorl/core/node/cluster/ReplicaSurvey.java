@@ -5,7 +5,6 @@ import io.whorl.core.message.DataMessage.DataReport;
 import io.whorl.core.node.runtime.NodeContext;
 import io.whorl.core.node.runtime.Outbox;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
@@ -186,15 +185,13 @@ public final class ReplicaSurvey {
     /** Returns empty unless all reachable members have responded to a recent request. */
     private Optional<Map<NodeId, DataReport>> poll() {
         List<NodeId> members = context.state().stream()
-                .flatMap(state -> state.members().stream())
-                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
-                .map(Member::id)
+                .flatMap(state -> state.unremovedIds().stream())
                 .filter(outbox::isReachable)
                 .toList();
         Map<NodeId, DataReport> responses = new TreeMap<>();
         members.forEach(
                 member -> reports.response(member, requestId).ifPresent(report -> responses.put(member, report)));
-        long now = context.ports().cluster().nanoTime();
+        long now = context.now();
         boolean isRecent = requestId != 0 && now - requestedAt < MAX_AGE_NANOS;
         boolean isComplete = !members.isEmpty() && responses.size() == members.size();
         if (!isRecent || (isComplete && now - requestedAt >= INTERVAL_NANOS)) {

@@ -33,10 +33,7 @@ import io.whorl.core.spi.StorageFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -68,18 +65,13 @@ final class RetirementHost implements RetirementContext {
     private long newestRetirement;
 
     RetirementHost(
-            NodeContext context,
-            ConnectionTable connections,
-            Outbox outbox,
-            ShardGroup shards,
-            Lane lane,
-            Membership membership) {
+            NodeContext context, ConnectionTable connections, Outbox outbox, ShardGroup shards, Membership membership) {
         this.context = context;
         this.bugs = context.bugs();
         this.connections = connections;
         this.outbox = outbox;
         this.shards = shards;
-        this.lane = lane;
+        this.lane = context.guardedLane();
         this.membership = membership;
         this.store = new MembershipStore(context.ports().storage());
         Config options = context.options();
@@ -236,18 +228,10 @@ final class RetirementHost implements RetirementContext {
      * the consumer is never called.
      */
     private <T> void queryShards(Function<Shard, T> query, Consumer<List<T>> next) {
-        Queue<T> parts = new ConcurrentLinkedQueue<>();
-        AtomicInteger remaining = new AtomicInteger(shards.size());
+        Consumer<T> collector = ShardGroup.collector(shards.size(), parts -> lane.execute(() -> next.accept(parts)));
         for (Shard shard : shards.all()) {
-            shard.afterCommit(() -> {
-                if (!StorageFailure.runUnlessQuarantined(() -> parts.add(query.apply(shard)))) {
-                    shard.onQuarantine();
-                    return;
-                }
-                if (remaining.decrementAndGet() == 0) {
-                    lane.execute(() -> next.accept(List.copyOf(parts)));
-                }
-            });
+            shard.afterCommit(() -> StorageFailure.runUnlessQuarantined(
+                    () -> collector.accept(query.apply(shard)), failure -> shard.onQuarantine()));
         }
     }
 

@@ -46,7 +46,7 @@ public final class RollbackGuard {
         this.store = new MembershipStore(context.ports().storage());
         this.persisted = store.peerPositions();
         this.positions = new ConcurrentSkipListMap<>(persisted);
-        this.persistedAt = now();
+        this.persistedAt = context.now();
     }
 
     /**
@@ -81,7 +81,7 @@ public final class RollbackGuard {
     /** Records the storage position that a member has reported. Called on the cluster lane. */
     void onPosition(NodeId member, long incarnation, long position) {
         remember(member, incarnation, position);
-        if (now() - persistedAt >= WRITE_INTERVAL_NANOS) {
+        if (context.now() - persistedAt >= WRITE_INTERVAL_NANOS) {
             persist();
         }
     }
@@ -109,7 +109,7 @@ public final class RollbackGuard {
         }
         positions.keySet().removeIf(member -> state.member(member).isEmpty());
         Map<NodeId, ReportedPosition> snapshot = new TreeMap<>(positions);
-        persistedAt = now();
+        persistedAt = context.now();
         if (!snapshot.equals(persisted)) {
             store.savePeerPositions(snapshot);
             persisted = snapshot;
@@ -127,9 +127,5 @@ public final class RollbackGuard {
     /** Records that a member has rejected this node's storage as rolled back. Called on the cluster lane. */
     public void onRejected(String reason) {
         store.saveRollbackReason(reason);
-    }
-
-    private long now() {
-        return context.ports().cluster().nanoTime();
     }
 }

@@ -352,7 +352,7 @@ public sealed interface KeyRequest<R> {
 
     /**
      * Lists the first entries of a range of an index, in several partitions. The node splits the request among its lanes.
-     * See {@link CandidateScan#begin} for the index and the result.
+     * See {@link CandidateScan} for the index and the result.
      *
      * @param partitions at least one, in ascending order
      * @param counts whether to count the keys instead of listing them; the index is then null
@@ -387,8 +387,8 @@ public sealed interface KeyRequest<R> {
             shard.afterEarlierWrites(
                     pending,
                     parameters,
-                    () -> CandidateScan.begin(
-                            shard.context(), shard.queries(), parameters, index, partitions, range, counts, pending));
+                    () -> new CandidateScan(shard.context(), parameters, index, range, counts, pending)
+                            .begin(shard.queries(), partitions));
         }
 
         @Override
@@ -485,7 +485,7 @@ public sealed interface KeyRequest<R> {
                         * shard.registers().expectedValueBytes());
             }
             if (operation.timeToLiveMillis() == RegisterAttributes.KEEP_EXPIRY) {
-                ExpiryKeepingReplace.begin(shard.registers(), operation, pending);
+                shard.registers().replaceKeepingExpiry(operation, pending);
                 return;
             }
             RegisterAttributes attributes = shard.registers().attributesFor(operation.timeToLiveMillis());
@@ -528,7 +528,7 @@ public sealed interface KeyRequest<R> {
 
         @Override
         public void start(ShardRequests shard, PendingRequest<RegisterPage> pending) {
-            shard.registers().scan(pending.replicaId(), range, pending.deadline(), pending);
+            shard.registers().service().scan(pending.replicaId(), range, pending.deadline(), pending);
         }
 
         @Override

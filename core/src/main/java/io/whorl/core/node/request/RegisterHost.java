@@ -7,15 +7,15 @@ import io.whorl.core.congestion.LinkWindows;
 import io.whorl.core.coordinate.PeerHealth.Stake;
 import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.ShardContext;
+import io.whorl.core.feature.register.GetPurpose;
 import io.whorl.core.feature.register.RegisterCaches;
 import io.whorl.core.feature.register.RegisterCommand;
 import io.whorl.core.feature.register.RegisterContext;
-import io.whorl.core.feature.register.RegisterPage;
-import io.whorl.core.feature.register.RegisterRange;
+import io.whorl.core.feature.register.RegisterOperation;
 import io.whorl.core.feature.register.RegisterRequestTable;
 import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.feature.register.RegisterSlots;
-import io.whorl.core.feature.register.replica.RegisterHealth;
+import io.whorl.core.feature.register.ResolvingOperation;
 import io.whorl.core.feature.register.replica.RegisterService;
 import io.whorl.core.feature.transaction.IntentResolver;
 import io.whorl.core.feature.transaction.RegisterAddress;
@@ -27,7 +27,6 @@ import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.node.runtime.NodeContext;
-import io.whorl.core.node.runtime.Outbox;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Move;
@@ -48,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
@@ -90,7 +90,6 @@ public final class RegisterHost implements RegisterContext {
      */
     public RegisterHost(
             NodeContext context,
-            Outbox outbox,
             ShardContext shard,
             IntPredicate ownsPartition,
             IntFunction<RegisterHost> hostOfPartition,
@@ -99,7 +98,7 @@ public final class RegisterHost implements RegisterContext {
         this.shard = shard;
         this.ownsPartition = ownsPartition;
         this.random = random;
-        this.requestTable = new RegisterRequestTable(shard.lane(), outbox::nextForwardNumber);
+        this.requestTable = new RegisterRequestTable(shard.lane(), shard.peers()::nextForwardNumber);
         this.caches = new RegisterCaches(context.options().get(NodeOptions.REGISTER_CACHE_BYTES));
         this.registers = new RegisterService(this);
         this.transactions = new TransactionHost(context, shard, this, hostOfPartition);
@@ -121,7 +120,7 @@ public final class RegisterHost implements RegisterContext {
         Set<ReplicaId> known = new LinkedHashSet<>(slots.keySet());
         known.addAll(registers.stored());
         for (ReplicaId id : known) {
-            if (id.bucket() <= newer.epoch() && newer.bucket(id.bucket()).isEmpty()) {
+            if (newer.wasDropped(id.bucket())) {
                 slots.remove(id);
                 registers.drop(id);
                 caches.drop(id);
@@ -179,11 +178,30 @@ public final class RegisterHost implements RegisterContext {
     }
 
     /**
+     * Replaces the value of a register, and keeps its expiry. The coordinator reads the expiry first. A version has only one, so
+     * the condition of the replace ensures that the expiry is still the same.
+     */
+    void replaceKeepingExpiry(RegisterOperation replace, PendingRequest<RegisterResult> pending) {
+        ReplicaId id = pending.replicaId();
+        Consumer<RegisterResult> onRead = current -> {
+            // A replace of an older version is sent too, because only the writer knows whether an earlier attempt
+            // was applied.
+            if (current.version() < replace.expected()) {
+                pending.onSuccess(current);
+            } else {
+                begin(replace.toCommand(id, pending.deadline(), current.attributes()), pending);
+            }
+        };
+        RegisterCommand get = RegisterCommand.get(id, replace.key(), GetPurpose.PLAIN, pending.deadline());
+        begin(get, Callback.of(onRead, pending::onFailure));
+    }
+
+    /**
      * Returns true if a node that is full must reject the command before it is sent. Later, a replica can only leave the
      * change undecided. A retry is never rejected, because its first attempt may have been applied.
      */
     private static boolean needsSpace(RegisterCommand command) {
-        return !command.maybeSent()
+        return !command.operation().maybeSent()
                 && command.value() != null
                 && (command.type() == RegisterOperationType.PUT_IF_ABSENT
                         || command.value().length > SMALL_VALUE_BYTES);
@@ -205,14 +223,14 @@ public final class RegisterHost implements RegisterContext {
     /**
      * Queues a step of a transaction on this lane. Callable on any lane.
      *
-     * @param resolves false if the step may return an intent
+     * @param resolves false if the step may return an intent. The callback is then not called if the node stops
      */
     void submitStep(RegisterCommand command, boolean resolves, Callback<RegisterResult> callback) {
         shard.execute(() -> {
             if (resolves) {
                 registers.begin(command, callback);
             } else {
-                registers.beginUnresolved(command, callback);
+                ResolvingOperation.beginUnresolved(this, command, callback);
             }
         });
     }
@@ -226,10 +244,6 @@ public final class RegisterHost implements RegisterContext {
     /** Returns the replicas of a bucket that this lane stores. */
     List<ReplicaId> storedReplicas(long bucket) {
         return registers.stored().stream().filter(id -> id.bucket() == bucket).toList();
-    }
-
-    void scan(ReplicaId id, RegisterRange range, long deadlineNanos, Callback<RegisterPage> callback) {
-        registers.scan(id, range, deadlineNanos, callback);
     }
 
     /**
@@ -257,9 +271,9 @@ public final class RegisterHost implements RegisterContext {
         return replicas;
     }
 
-    /** Returns the replicas that need an operator. */
-    public RegisterHealth health() {
-        return registers.health();
+    /** Returns the lane's register protocol. */
+    public RegisterService service() {
+        return registers;
     }
 
     /** Fails all requests in flight, because the node stops. */
@@ -296,7 +310,7 @@ public final class RegisterHost implements RegisterContext {
     @Override
     public void resolveIntent(RegisterCommand command, RegisterResult intent, Callback<RegisterResult> callback) {
         RegisterAddress register = RegisterAddress.of(command.replicaId().bucket(), command.key());
-        IntentResolver.begin(transactions, register, intent, command.deadlineNanos(), callback);
+        new IntentResolver(transactions, register, intent, command.deadlineNanos(), callback).begin();
     }
 
     @Override
@@ -428,10 +442,5 @@ public final class RegisterHost implements RegisterContext {
     @Override
     public PlantedBugs bugs() {
         return shard.bugs();
-    }
-
-    /** Forgets the requests of an incarnation whose messages do not reach this lane any more. */
-    public void forgetSender(long incarnation) {
-        registers.forgetSender(incarnation);
     }
 }

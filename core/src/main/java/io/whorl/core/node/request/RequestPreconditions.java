@@ -14,11 +14,8 @@ import java.util.Optional;
  * callback.
  */
 final class RequestPreconditions {
-    private final ShardContext shard;
 
-    RequestPreconditions(ShardContext shard) {
-        this.shard = shard;
-    }
+    private RequestPreconditions() {}
 
     /**
      * Returns true if the bucket is the one that the caller opened. N, R and W may have changed since; its other
@@ -35,7 +32,7 @@ final class RequestPreconditions {
     }
 
     /** Returns the failure for a request that has not started by its deadline. */
-    Failure expired() {
+    static Failure expired(ShardContext shard) {
         return RequestFailures.overloaded(
                 shard.requests().retryAfterNanos(),
                 "the request has waited for this partition's lane until its deadline");
@@ -45,13 +42,13 @@ final class RequestPreconditions {
      * Returns true if the lane is running and has capacity, the deadline has not passed, the bucket was not
      * dropped, and the zone of a local request has a replica.
      */
-    boolean admits(RequestParameters parameters, Callback<?> callback) {
+    static boolean admits(ShardContext shard, RequestParameters parameters, Callback<?> callback) {
         if (shard.requests().isStopped()) {
             callback.onFailure(RequestFailures.closed(Outcome.NOT_APPLIED));
             return false;
         }
         if (parameters.isExpired(shard)) {
-            callback.onFailure(expired());
+            callback.onFailure(expired(shard));
             return false;
         }
         if (shard.requests().isFull()) {
@@ -67,10 +64,10 @@ final class RequestPreconditions {
         if (dropped.isPresent()) {
             callback.onFailure(dropped.get());
         }
-        return dropped.isEmpty() && hasReplicaInZone(parameters, callback);
+        return dropped.isEmpty() && hasReplicaInZone(shard, parameters, callback);
     }
 
-    private boolean hasReplicaInZone(RequestParameters parameters, Callback<?> callback) {
+    private static boolean hasReplicaInZone(ShardContext shard, RequestParameters parameters, Callback<?> callback) {
         boolean lacksReplica = parameters.isLocal() && parameters.slots(shard).count() == 0;
         if (lacksReplica) {
             callback.onFailure(RequestFailures.noReplicaInZone(shard.zone(), parameters.bucket()));

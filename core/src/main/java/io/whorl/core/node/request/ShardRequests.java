@@ -23,23 +23,19 @@ public final class ShardRequests {
     private final RegisterHost registers;
     private final QueryQueue queries;
     private final DeadlineWatcher deadlines;
-    private final RequestPreconditions preconditions;
     private final WriteDispatcher writes;
 
-    /** @param onQuarantine called when a replica cannot be read */
     public ShardRequests(
             UpdateOrder order,
             SubtotalClaims claims,
             RegisterHost registers,
             QueryQueue queries,
-            DeadlineWatcher deadlines,
-            Runnable onQuarantine) {
+            DeadlineWatcher deadlines) {
         this.shard = order.shard();
         this.registers = registers;
         this.queries = queries;
         this.deadlines = deadlines;
-        this.preconditions = new RequestPreconditions(shard);
-        this.writes = new WriteDispatcher(order, claims, preconditions, onQuarantine);
+        this.writes = new WriteDispatcher(order, claims);
     }
 
     public <R> void start(PendingRequest<R> pending) {
@@ -107,7 +103,7 @@ public final class ShardRequests {
     /** Returns true if a request may read replicas. Otherwise fails the request. */
     boolean admitsRead(PendingRequest<?> pending, RequestParameters parameters) {
         return RequestPreconditions.matchesBucket(pending.bucket, parameters, pending)
-                && preconditions.admits(parameters, pending);
+                && RequestPreconditions.admits(shard, parameters, pending);
     }
 
     /** Returns true if an admitted read may start at once. Otherwise it has to be {@linkplain #defer deferred}. */
@@ -151,6 +147,6 @@ public final class ShardRequests {
 
     /** See {@link RequestPreconditions#expired}. */
     public Failure expired() {
-        return preconditions.expired();
+        return RequestPreconditions.expired(shard);
     }
 }

@@ -6,6 +6,7 @@ import io.whorl.core.coordinate.RequestFailures;
 import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.feature.register.GetPurpose;
 import io.whorl.core.feature.register.RegisterCommand;
+import io.whorl.core.feature.register.RegisterOperation;
 import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.feature.register.RegisterSlots;
 import io.whorl.core.feature.transaction.CommitResult;
@@ -184,20 +185,10 @@ final class TransactionHost implements TransactionContext {
     @Override
     public void read(RegisterAddress register, ReadMode mode, long deadlineNanos, Consumer<StepReply> reply) {
         boolean resolves = mode == ReadMode.RESOLVE;
+        GetPurpose purpose = resolves ? GetPurpose.NEEDS_BOUND : GetPurpose.PLAIN;
         locate(register, deadlineNanos, reply, id -> {
-            long expected = (resolves ? GetPurpose.NEEDS_BOUND : GetPurpose.PLAIN).code();
-            execute(
-                    new RegisterCommand(
-                            id,
-                            register.key().bytes(),
-                            RegisterOperationType.GET,
-                            expected,
-                            1,
-                            null,
-                            false,
-                            deadlineNanos),
-                    resolves,
-                    reply);
+            RegisterCommand get = RegisterCommand.get(id, register.key().bytes(), purpose, deadlineNanos);
+            execute(get, resolves, reply);
         });
     }
 
@@ -211,21 +202,10 @@ final class TransactionHost implements TransactionContext {
             Consumer<StepReply> reply) {
         RegisterOperationType type = expected.absent() ? RegisterOperationType.SWAP_ABSENT : RegisterOperationType.SWAP;
         locate(register, deadlineNanos, reply, id -> {
-            RegisterCommand command = new RegisterCommand(
-                    id,
-                    register.key().bytes(),
-                    type,
-                    expected.version(),
-                    registers.random().nextIdentity(),
-                    content.value(),
-                    false,
-                    0,
-                    false,
-                    false,
-                    deadlineNanos,
-                    content.attributes(),
-                    priority);
-            execute(command, false, reply);
+            long operationId = registers.random().nextIdentity();
+            RegisterOperation swap = new RegisterOperation(
+                    register.key().bytes(), type, expected.version(), operationId, content.value(), false);
+            execute(swap.withPriority(priority).toCommand(id, deadlineNanos, content.attributes()), false, reply);
         });
     }
 
@@ -271,9 +251,7 @@ final class TransactionHost implements TransactionContext {
                 .bucket(id.bucket())
                 .map(bucket -> "in bucket '" + bucket.name() + "', " + failure.detail())
                 .orElse(failure.detail());
-        return new StepReply(
-                null,
-                new GeneralFailure(failure.kind(), failure.outcome(), failure.responded(), failure.required(), detail));
+        return new StepReply(null, failure.withDetail(detail));
     }
 
     @Override

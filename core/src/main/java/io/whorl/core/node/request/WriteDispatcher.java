@@ -36,17 +36,11 @@ final class WriteDispatcher {
     private final ShardContext shard;
     private final UpdateOrder order;
     private final SubtotalClaims claims;
-    private final RequestPreconditions preconditions;
-    private final Runnable onQuarantine;
 
-    /** @param onQuarantine called when a replica cannot be read */
-    WriteDispatcher(
-            UpdateOrder order, SubtotalClaims claims, RequestPreconditions preconditions, Runnable onQuarantine) {
+    WriteDispatcher(UpdateOrder order, SubtotalClaims claims) {
         this.shard = order.shard();
         this.order = order;
         this.claims = claims;
-        this.preconditions = preconditions;
-        this.onQuarantine = onQuarantine;
     }
 
     /** Starts the write of one key. */
@@ -164,7 +158,7 @@ final class WriteDispatcher {
 
         @Override
         protected boolean mayResume() {
-            return preconditions.admits(params, this);
+            return RequestPreconditions.admits(shard, params, this);
         }
 
         @Override
@@ -191,7 +185,7 @@ final class WriteDispatcher {
             try {
                 super.store(replica, read);
             } catch (QuarantinedException e) {
-                onQuarantine.run();
+                shard.onQuarantine();
                 if (needsLeader()) {
                     route();
                 } else {

@@ -4,7 +4,6 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.PeerNetwork;
 import io.whorl.core.ring.ClusterLevel;
-import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
 import java.util.Collections;
@@ -82,8 +81,7 @@ final class Demotions {
             return;
         }
         List<NodeId> peers = context.state().stream()
-                .flatMap(state -> state.members().stream())
-                .map(Member::id)
+                .flatMap(state -> state.memberIds().stream())
                 .filter(network::isConnected)
                 .toList();
         // An older release would ignore the announcement, and keep choosing this node.

@@ -93,7 +93,7 @@ public final class DiskSpace {
     }
 
     private void scheduleCheck() {
-        context.ports().cluster().schedule(CHECK_INTERVAL_NANOS, () -> context.runGuarded(this::check));
+        context.guardedLane().schedule(CHECK_INTERVAL_NANOS, this::check);
     }
 
     private void check() {

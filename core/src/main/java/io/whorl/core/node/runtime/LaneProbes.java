@@ -27,7 +27,7 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
         this.context = context;
         this.network = network;
         this.liveness = liveness;
-        Lane lane = new GuardedLane(context.ports().cluster(), context::runGuarded);
+        Lane lane = context.guardedLane();
         this.monitor = new PeerMonitor(lane, this);
         this.demotions = new Demotions(
                 context,

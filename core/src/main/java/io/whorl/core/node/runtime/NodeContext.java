@@ -10,6 +10,7 @@ import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.ClusterClock;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
@@ -168,6 +169,16 @@ public final class NodeContext {
     /** See {@link NodeLifecycle#runGuarded}. */
     public boolean runGuarded(Runnable task) {
         return lifecycle.runGuarded(task);
+    }
+
+    /** Returns the cluster lane, with each task {@linkplain #runGuarded guarded}. */
+    public Lane guardedLane() {
+        return new GuardedLane(ports.cluster(), this::runGuarded);
+    }
+
+    /** Returns the node's monotonic time in nanoseconds. */
+    public long now() {
+        return ports.cluster().nanoTime();
     }
 
     /** A step that finds the disk full is undone, and the node keeps running. An I/O error stops the node. */

@@ -14,6 +14,7 @@ import io.whorl.core.message.RegisterMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.spi.Transport.SendResult;
 import java.util.Optional;
@@ -50,7 +51,7 @@ public final class Outbox implements PeerNetwork {
 
     public Outbox(NodeContext context, LivenessTable liveness, ConnectionTable connections) {
         this.context = context;
-        this.startedAt = context.ports().cluster().nanoTime();
+        this.startedAt = context.now();
         this.liveness = liveness;
         this.connections = connections;
         this.probes = new LaneProbes(context, this, liveness);
@@ -98,9 +99,7 @@ public final class Outbox implements PeerNetwork {
     @Override
     public boolean isArriving(NodeId peer) {
         return !isReachable(peer)
-                && (connections.hasConnectionSince(
-                                peer, context.ports().cluster().nanoTime() - REVIVAL_NANOS)
-                        || isDialing(peer));
+                && (connections.hasConnectionSince(peer, context.now() - REVIVAL_NANOS) || isDialing(peer));
     }
 
     private boolean isDialing(NodeId peer) {
@@ -122,13 +121,12 @@ public final class Outbox implements PeerNetwork {
 
     /** Returns true during the first seconds of this incarnation. */
     public boolean isStarting() {
-        return context.ports().cluster().nanoTime() - startedAt < START_NANOS;
+        return context.now() - startedAt < START_NANOS;
     }
 
     @Override
     public boolean mayHintsBeInFlight() {
-        return liveness.hintReports()
-                .mayHintsBeInFlight(context.ports().cluster().nanoTime());
+        return liveness.hintReports().mayHintsBeInFlight(context.now());
     }
 
     @Override
@@ -155,7 +153,7 @@ public final class Outbox implements PeerNetwork {
     }
 
     private boolean isQuiet(NodeId peer) {
-        return !connections.hasMessageSince(peer, context.ports().cluster().nanoTime() - QUIET_NANOS);
+        return !connections.hasMessageSince(peer, context.now() - QUIET_NANOS);
     }
 
     /** Forgets the health of a peer whose last connection has ended. */
@@ -183,6 +181,11 @@ public final class Outbox implements PeerNetwork {
     public boolean supportsLevel(NodeId peer, int level) {
         return context.options().get(NodeOptions.LEVEL) >= level
                 && (peer.equals(context.id()) || connections.level(peer).orElse(0) >= level);
+    }
+
+    /** Returns true if the cluster has the level, or if all members are connected and support it. */
+    public boolean doAllSupport(ClusterState state, int level) {
+        return state.level() >= level || state.members().stream().allMatch(member -> supportsLevel(member.id(), level));
     }
 
     @Override

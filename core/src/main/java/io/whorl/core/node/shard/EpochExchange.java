@@ -37,7 +37,7 @@ final class EpochExchange {
         Long before = lastExchangeAt.get(peer);
         if (before == null || now - before >= MIN_INTERVAL_NANOS) {
             lastExchangeAt.put(peer, now);
-            context.ports().cluster().execute(() -> context.runGuarded(() -> link.onPeerEpoch(peer, epoch)));
+            context.guardedLane().execute(() -> link.onPeerEpoch(peer, epoch));
         }
     }
 

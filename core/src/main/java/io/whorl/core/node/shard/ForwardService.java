@@ -208,7 +208,7 @@ public final class ForwardService {
             shard.respond(delivery, new ReplicaMessage.ForwardFailed(request.request(), request.replica(), failure));
         }
 
-        private void withAnyReplica(ReplicaAccess.ReplicaAction step) {
+        private void withAnyReplica(Consumer<Replica> step) {
             if (!access.withReplica(delivery, request, ReplicaHealth.BEHIND, step)) {
                 end();
             }

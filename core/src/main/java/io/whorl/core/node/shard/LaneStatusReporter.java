@@ -1,9 +1,9 @@
 package io.whorl.core.node.shard;
 
 import io.whorl.core.feature.expiry.SweepScheduler;
+import io.whorl.core.feature.register.replica.RegisterService;
 import io.whorl.core.meter.Gauge;
 import io.whorl.core.meter.Gauges;
-import io.whorl.core.node.request.RegisterHost;
 import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.repair.RepairLagMeter;
 import io.whorl.core.repair.transfer.DrivenMoveStatus;
@@ -25,7 +25,7 @@ final class LaneStatusReporter {
     private final ReplicaRegistry replicas;
     private final AntiEntropy antiEntropy;
     private final SweepScheduler sweeps;
-    private final RegisterHost registers;
+    private final RegisterService registers;
     private final Gauges gauges;
     private int rounds;
 
@@ -34,7 +34,7 @@ final class LaneStatusReporter {
             ReplicaRegistry replicas,
             AntiEntropy antiEntropy,
             SweepScheduler sweeps,
-            RegisterHost registers,
+            RegisterService registers,
             Gauges gauges) {
         this.lane = lane;
         this.replicas = replicas;

@@ -9,26 +9,21 @@ import io.whorl.core.message.PeerRequest;
 import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.replica.Replica;
-import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.store.layout.ReplicaHealth;
+import java.util.function.Consumer;
 
 /** Gives the request of another node access to one of this lane's replicas, or rejects the request with a reason. */
 final class ReplicaAccess {
     private final ShardContext shard;
     private final PlantedBugs bugs;
-    private final ReplicaRegistry replicas;
     private final EpochExchange epochExchange;
-    private final Runnable onQuarantine;
 
-    /** @param onQuarantine called when a replica cannot be read */
-    ReplicaAccess(ShardContext shard, ReplicaRegistry replicas, EpochExchange epochExchange, Runnable onQuarantine) {
+    ReplicaAccess(ShardContext shard, EpochExchange epochExchange) {
         this.shard = shard;
         this.bugs = shard.bugs();
-        this.replicas = replicas;
         this.epochExchange = epochExchange;
-        this.onQuarantine = onQuarantine;
     }
 
     /**
@@ -73,16 +68,12 @@ final class ReplicaAccess {
      * still being streamed to this node is not complete.
      */
     boolean isReader(ReplicaId id) {
-        Replica replica = replicas.get(id);
+        Replica replica = shard.replicas().get(id);
         return replica != null && shard.slots(id, replica.bucket()).slots().isReader(shard.self());
     }
 
     boolean isWriter(Replica replica) {
         return shard.slots(replica.id(), replica.bucket()).slots().isWriter(shard.self());
-    }
-
-    interface ReplicaAction {
-        void apply(Replica replica);
     }
 
     /**
@@ -92,8 +83,8 @@ final class ReplicaAccess {
      * @param worstHealth the worst health of the replica that the action tolerates; {@code BEHIND} or worse
      * @return false if the request was rejected
      */
-    boolean withReplica(Delivery delivery, PeerRequest request, ReplicaHealth worstHealth, ReplicaAction action) {
-        Replica replica = replicas.get(request.replica());
+    boolean withReplica(Delivery delivery, PeerRequest request, ReplicaHealth worstHealth, Consumer<Replica> action) {
+        Replica replica = shard.replicas().get(request.replica());
         if (replica == null) {
             rejectNotReplicaNode(delivery, request);
             return false;
@@ -109,8 +100,8 @@ final class ReplicaAccess {
             boolean strict,
             boolean local,
             boolean despiteStop,
-            ReplicaAction action) {
-        Replica replica = replicas.get(request.replica());
+            Consumer<Replica> action) {
+        Replica replica = shard.replicas().get(request.replica());
         RejectionReason reason = ReadAccess.check(shard, request.replica(), replica, strict, local, despiteStop);
         if (reason == RejectionReason.MOVING) {
             rejectMoving(delivery, request);
@@ -121,7 +112,7 @@ final class ReplicaAccess {
 
     /** @param unfit why the replica's health rules out the action; null if it does not */
     private boolean serve(
-            Delivery delivery, PeerRequest request, Replica replica, RejectionReason unfit, ReplicaAction action) {
+            Delivery delivery, PeerRequest request, Replica replica, RejectionReason unfit, Consumer<Replica> action) {
         if (replica.fingerprint() != request.fingerprint()) {
             reject(
                     delivery,
@@ -136,13 +127,13 @@ final class ReplicaAccess {
             return false;
         }
         try {
-            action.apply(replica);
+            action.accept(replica);
             return true;
         } catch (RuntimeException e) {
             StorageFailure failure = StorageFailure.of(e);
             reject(delivery, request, failure.rejectionReason(), failure.message());
             if (failure.isQuarantine()) {
-                onQuarantine.run();
+                shard.onQuarantine();
             }
         }
         return false;

@@ -1,14 +1,13 @@
 package io.whorl.core.node.shard;
 
-import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.node.request.DirectReader;
 import io.whorl.core.node.runtime.NodeContext;
 import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.repair.ReplicaPeers;
 import io.whorl.core.repair.ReplicaRecovery;
 import io.whorl.core.replica.Replica;
-import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.FormerReplica;
@@ -19,13 +18,10 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.state.ClusterState;
-import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.StoredReplicas;
-import io.whorl.core.store.commit.GroupCommit;
-import io.whorl.core.store.commit.SyncScheduler;
 import io.whorl.core.store.keyindex.KeyIndexBudget;
 import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.version.Actor;
@@ -53,20 +49,17 @@ final class ReplicaRoster {
     /** The delay before a failed read or write is retried. */
     private static final long RETRY_NANOS = 1_000_000_000L;
 
-    private final Lane lane;
+    private final ShardContext shard;
     private final NodeId self;
     private final long incarnation;
     private final StorageEngine storage;
-    private final PlantedBugs bugs;
     private final IntPredicate ownsPartition;
     private final ReplicaRegistry replicas;
     private final AntiEntropy antiEntropy;
     private final ReplicaRecovery recovery;
     private final LaneRetirement retirement;
-    private final SyncScheduler syncs;
     private final LaneRecordCodec codec = new LaneRecordCodec();
     private final KeyIndexBudget keyIndexes;
-    private final GroupCommit commits;
     private final DirectReader directReads;
     /** The next generation of each replica that this incarnation has dropped. It increases with every drop. */
     private final Map<ReplicaId, Integer> generations = new TreeMap<>();
@@ -86,26 +79,23 @@ final class ReplicaRoster {
     /** @param ownsPartition tests whether a partition belongs to this lane */
     ReplicaRoster(
             NodeContext context,
-            ReplicaContext replicaContext,
+            ShardContext shard,
             IntPredicate ownsPartition,
             ReplicaRegistry replicas,
             DirectReader directReads,
             AntiEntropy antiEntropy,
             ReplicaRecovery recovery,
             LaneRetirement retirement) {
-        this.lane = replicaContext.lane();
+        this.shard = shard;
         this.self = context.id();
         this.incarnation = context.incarnation();
         this.storage = context.ports().storage();
-        this.bugs = context.bugs();
         this.ownsPartition = ownsPartition;
         this.replicas = replicas;
         this.antiEntropy = antiEntropy;
         this.recovery = recovery;
         this.retirement = retirement;
-        this.syncs = replicaContext.syncs();
         this.keyIndexes = new KeyIndexBudget(context.options().get(NodeOptions.KEY_INDEXES));
-        this.commits = replicaContext.commits();
         this.directReads = directReads;
     }
 
@@ -134,7 +124,7 @@ final class ReplicaRoster {
     private void scheduleRetry() {
         if (!retryScheduled) {
             retryScheduled = true;
-            lane.schedule(RETRY_NANOS, () -> {
+            shard.schedule(RETRY_NANOS, () -> {
                 retryScheduled = false;
                 if (adopted != newest) {
                     adopt(newest);
@@ -359,12 +349,12 @@ final class ReplicaRoster {
     private void open(ReplicaId id, BucketDefinition bucket, boolean stored) {
         Actor actor = new Actor(incarnation, generations.getOrDefault(id, 0), ActorRole.REPLICA);
         Replica replica = stored
-                ? Replica.open(id, bucket, storage, actor, retirement.retiredActors(), bugs)
-                : Replica.create(id, bucket, storage, actor, retirement.retiredActors(), bugs);
+                ? Replica.open(id, bucket, storage, actor, retirement.retiredActors(), shard.bugs())
+                : Replica.create(id, bucket, storage, actor, retirement.retiredActors(), shard.bugs());
         retirement.applyTo(replica);
         replica.store().records().shareCodec(codec);
         replica.indexKeys(keyIndexes);
-        replica.commitWith(commits, syncs::markDirty);
+        replica.commitWith(shard.commits(), shard.syncs()::markDirty);
         replicas.add(replica);
         directReads.add(replica);
         antiEntropy.add(replica);
@@ -373,7 +363,7 @@ final class ReplicaRoster {
 
     /** Removes a replica from memory and from disk. The removal is not durable before the next sync. */
     void erase(ReplicaId id) {
-        commits.flush();
+        shard.commits().flush();
         Replica replica = replicas.get(id);
         generations.put(id, replica.generation() + 1);
         WriteBatch batch = new WriteBatch();
@@ -384,7 +374,7 @@ final class ReplicaRoster {
         replica.lastOwnDot().ifPresent(last -> lastDots.put(id, last));
         antiEntropy.remove(id);
         recovery.remove(id);
-        syncs.forget(replica);
+        shard.syncs().forget(replica);
         LOG.debug("Node {} has dropped replica {}", self, id);
     }
 
@@ -413,7 +403,7 @@ final class ReplicaRoster {
                     self,
                     orphans.size());
             storage.apply(batch);
-            syncs.scheduleSync();
+            shard.syncs().scheduleSync();
             retained.removeAll(orphans);
         }
     }

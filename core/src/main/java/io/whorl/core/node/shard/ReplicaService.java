@@ -31,7 +31,6 @@ import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.MergeResult;
 import io.whorl.core.replica.RecordExcerpt;
 import io.whorl.core.replica.Replica;
-import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.store.commit.GroupCommit;
 import io.whorl.core.store.layout.ReplicaHealth;
@@ -48,31 +47,26 @@ public final class ReplicaService {
     private final PlantedBugs bugs;
     private final ReplicaAccess access;
     private final EpochExchange epochExchange;
-    private final Runnable onQuarantine;
     private final AntiEntropy antiEntropy;
     private final HintService hints;
     public final ForwardService forwards;
     private final ConflictReportCache conflictReports = new ConflictReportCache();
     private final QueryQueue queries;
 
-    /** @param onQuarantine called when a replica cannot be read */
     ReplicaService(
             UpdateOrder order,
             SubtotalClaims claims,
-            ReplicaRegistry replicas,
             AntiEntropy antiEntropy,
             HintService hints,
             QueryQueue queries,
             EpochExchange epochExchange,
-            ClusterLink cluster,
-            Runnable onQuarantine) {
+            ClusterLink cluster) {
         this.shard = order.shard();
         this.order = order;
         this.grants = claims.grants();
-        this.access = new ReplicaAccess(shard, replicas, epochExchange, onQuarantine);
+        this.access = new ReplicaAccess(shard, epochExchange);
         this.epochExchange = epochExchange;
         this.forwards = new ForwardService(order, claims, access, cluster);
-        this.onQuarantine = onQuarantine;
         this.bugs = shard.bugs();
         this.antiEntropy = antiEntropy;
         this.hints = hints;
@@ -157,7 +151,7 @@ public final class ReplicaService {
             epochExchange.exchange(delivery.from(), delivery.epoch(), shard.now());
         }
         if (response.rejects(RejectionReason.IN_DOUBT)) {
-            onQuarantine.run();
+            shard.onQuarantine();
         }
     }
 

@@ -110,7 +110,6 @@ public final class Shard {
     private final Lane lane;
 
     private final GroupCommit commits;
-    private final SyncScheduler syncs;
     private final UpdateOrder order;
     private final SubtotalClaims subtotals;
     private final ShardRequests shardRequests;
@@ -171,7 +170,7 @@ public final class Shard {
                 () -> roles().checkForPause());
 
         replicas = new ReplicaRegistry(this::wake);
-        syncs = new SyncScheduler(
+        SyncScheduler syncs = new SyncScheduler(
                 lane, storage, options.nanos(NodeOptions.SYNC_INTERVAL), nodeContext.lifecycle()::fail);
         commits = new GroupCommit(lane, storage, this::onQuarantine);
         StoppedReads stops = new StoppedReads(storage, ownsPartition, directReads::stopPartition);
@@ -194,7 +193,8 @@ public final class Shard {
                 requests,
                 inbox.admission.lagThrottle,
                 this::mayStoreRead,
-                this::onReplicationFailed);
+                this::onReplicationFailed,
+                this::onQuarantine);
         order = new UpdateOrder(context);
         subtotals = new SubtotalClaims(context);
 
@@ -209,23 +209,17 @@ public final class Shard {
         recovery = new ReplicaRecovery(context, antiEntropy, storage);
         roster = new ReplicaRoster(
                 nodeContext, context, ownsPartition, replicas, directReads, antiEntropy, recovery, retirement);
-        evictor = new Evictor(context, index, replicas, services.bucketUsages(), this::onQuarantine);
+        evictor = new Evictor(context, index, services.bucketUsages());
         reclaimer = storage.reserve()
-                .map(reserve -> MemoryReclaimer.start(
-                        context, reserve, replicas, evictor, services.bucketUsages(), this::onQuarantine))
+                .map(reserve -> MemoryReclaimer.start(context, reserve, evictor, services.bucketUsages()))
                 .orElse(null);
         replicas.observe(evictor);
-        indexBuilder = new IndexBuilder(
-                context,
-                replicas,
-                repair.batchBytes(),
-                options.get(NodeOptions.TERM_FILTER_BYTES),
-                gauges,
-                this::onQuarantine);
+        indexBuilder =
+                new IndexBuilder(context, repair.batchBytes(), options.get(NodeOptions.TERM_FILTER_BYTES), gauges);
         replicas.observe(indexBuilder);
-        registers = new RegisterHost(
-                nodeContext, outbox, context, ownsPartition, registersOfPartition, random.fork("registers"));
-        statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, sweeps, registers, gauges);
+        registers =
+                new RegisterHost(nodeContext, context, ownsPartition, registersOfPartition, random.fork("registers"));
+        statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, sweeps, registers.service(), gauges);
         SlotMover.TransferServices transferServices = new SlotMover.TransferServices(
                 replicas, antiEntropy, recovery, stops, roster::erase, registers::areSettled, cluster.moves());
         transfers = new SlotMover(context, transferServices, ownsPartition, options.nanos(NodeOptions.EXCLUDE_AFTER));
@@ -234,26 +228,10 @@ public final class Shard {
         hintService =
                 new HintService(context, hints, options.get(NodeOptions.HINTS).batchBytes(), requests::load);
         QueryQueue queries = new QueryQueue(context);
-        service = new ReplicaService(
-                order,
-                subtotals,
-                replicas,
-                antiEntropy,
-                hintService,
-                queries,
-                epochExchange,
-                cluster,
-                this::onQuarantine);
-        followers = new FollowRouter(
-                context,
-                replicas,
-                followedBuckets,
-                nodeContext.incarnation(),
-                requestIds,
-                cluster::isLost,
-                this::onQuarantine);
+        service = new ReplicaService(order, subtotals, antiEntropy, hintService, queries, epochExchange, cluster);
+        followers = new FollowRouter(context, followedBuckets, cluster::isLost);
         vacancies = new VacancyExchange(context, order.roles(), outbox, ownsPartition);
-        shardRequests = new ShardRequests(order, subtotals, registers, queries, inbox.deadlines, this::onQuarantine);
+        shardRequests = new ShardRequests(order, subtotals, registers, queries, inbox.deadlines);
     }
 
     private static ShardContext.NodeServices nodeServices(NodeContext nodeContext, ShardServices services) {
@@ -429,7 +407,7 @@ public final class Shard {
             antiEntropy.onResponse(delivery.from(), rejection);
             recovery.onResponse(rejection.replica());
             handover.onRejected(rejection);
-            followers.onRejected(delivery.from(), rejection);
+            followers.onRejected(rejection);
         }
     }
 
@@ -533,7 +511,7 @@ public final class Shard {
     private void forgetSender(long incarnation) {
         service.forwards.forgetSender(incarnation);
         roles().forgetSender(incarnation);
-        registers.forgetSender(incarnation);
+        registers.service().forgetSender(incarnation);
     }
 
     /** Starts the recovery of replicas that were quarantined because stored data could not be read. */

@@ -4,13 +4,18 @@ import io.whorl.core.feature.changes.FollowedBuckets;
 import io.whorl.core.node.runtime.NodeContext;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.StorageException;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The shards of a node, one for each lane. Empty until the node starts. Callable on any thread. */
 public final class ShardGroup {
@@ -78,6 +83,38 @@ public final class ShardGroup {
 
     /** Copies out all replicas, in order, for tests and checkers. The consumer is called on one of the lanes. */
     public void inspect(Consumer<List<ReplicaSnapshot>> consumer) {
-        new ReplicaInspector(shards, context.lifecycle()::fail).inspect(consumer);
+        gather(
+                this::snapshots,
+                parts -> consumer.accept(parts.stream()
+                        .flatMap(List::stream)
+                        .sorted(Comparator.comparing(ReplicaSnapshot::replica))
+                        .toList()));
+    }
+
+    private List<ReplicaSnapshot> snapshots(Shard shard) {
+        try {
+            return ReplicaInspector.snapshots(shard.replicas);
+        } catch (StorageException e) {
+            context.lifecycle().fail(e);
+            return List.of();
+        }
+    }
+
+    /** Runs the query on each shard's lane, even a stopped one. The lane that finishes last passes on all results. */
+    public <T> void gather(Function<Shard, T> query, Consumer<List<T>> next) {
+        Consumer<T> collector = collector(shards.size(), next);
+        shards.forEach(shard -> shard.runEvenIfStopped(() -> collector.accept(query.apply(shard))));
+    }
+
+    /** Returns a thread-safe consumer that passes on its inputs once it has received {@code count} of them. */
+    public static <T> Consumer<T> collector(int count, Consumer<List<T>> next) {
+        Queue<T> parts = new ConcurrentLinkedQueue<>();
+        AtomicInteger remaining = new AtomicInteger(count);
+        return part -> {
+            parts.add(part);
+            if (remaining.decrementAndGet() == 0) {
+                next.accept(List.copyOf(parts));
+            }
+        };
     }
 }

@@ -6,7 +6,6 @@ import io.whorl.core.message.RetirementMessage.FreezeReportRequest;
 import io.whorl.core.message.RetirementMessage.IncarnationsRequest;
 import io.whorl.core.message.RetirementMessage.IncarnationsResponse;
 import io.whorl.core.repair.retirement.RetirementSurvey.SurveyVerdict;
-import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.RetirementState;
 import io.whorl.core.ring.state.ClusterChange;
@@ -151,7 +150,7 @@ public final class RetirementCoordinator {
     private boolean isStable(ClusterState state) {
         return state.layout().moves().isEmpty()
                 && state.layout().formerReplicas().isEmpty()
-                && state.members().stream().map(Member::id).allMatch(context::isReachable);
+                && state.memberIds().stream().allMatch(context::isReachable);
     }
 
     private void enter(RetirementPhase next, ClusterState state) {
@@ -172,7 +171,7 @@ public final class RetirementCoordinator {
     }
 
     private List<NodeId> members() {
-        return survey.state().members().stream().map(Member::id).toList();
+        return survey.state().memberIds();
     }
 
     /** Handles a response to a request of this coordinator. */

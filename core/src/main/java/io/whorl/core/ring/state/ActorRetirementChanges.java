@@ -1,5 +1,7 @@
 package io.whorl.core.ring.state;
 
+import static io.whorl.core.ring.state.ClusterStateDraft.notPossible;
+
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.RetirementState;
 import io.whorl.core.ring.state.ClusterChange.ChangeVerdict;
@@ -27,16 +29,14 @@ final class ActorRetirementChanges {
             return ClusterChange.ALREADY_APPLIED;
         }
         if (current.isPresent()) {
-            return ClusterStateDraft.rejected(
-                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
-                    "other incarnations have been frozen since epoch "
-                            + current.get().number());
+            return notPossible("other incarnations have been frozen since epoch "
+                    + current.get().number());
         }
         RetirementState.Freeze freeze =
                 new RetirementState.Freeze(draft.epoch, List.copyOf(unretired), change.members());
         Optional<String> obstacle = findObstacle(freeze);
         if (obstacle.isPresent()) {
-            return ClusterStateDraft.rejected(ClusterChange.RejectionCategory.NOT_POSSIBLE, obstacle.get());
+            return notPossible(obstacle.get());
         }
         draft.retirement = new RetirementState(draft.retirement.retired(), Optional.of(freeze));
         return ClusterChange.APPLIED;
@@ -54,7 +54,7 @@ final class ActorRetirementChanges {
         }
         Optional<String> obstacle = findObstacle(freeze.get());
         if (obstacle.isPresent()) {
-            return ClusterStateDraft.rejected(ClusterChange.RejectionCategory.NOT_POSSIBLE, obstacle.get());
+            return notPossible(obstacle.get());
         }
         draft.retirement = new RetirementState(
                 draft.retirement.retired().with(change.number(), freeze.get().incarnations()), Optional.empty());

@@ -1,5 +1,7 @@
 package io.whorl.core.ring.state;
 
+import static io.whorl.core.ring.state.ClusterStateDraft.notPossible;
+
 import io.whorl.api.BucketOptions;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.BucketResize;
@@ -28,14 +30,14 @@ final class BucketChanges {
         if (existing.isPresent()) {
             return existing.get().options().equals(create.options())
                     ? ClusterChange.ALREADY_APPLIED
-                    : ClusterStateDraft.rejected(
+                    : new ClusterChange.ChangeRejected(
                             ClusterChange.RejectionCategory.MISMATCH,
                             "bucket '" + create.name() + "' exists with other options: "
                                     + OptionDifferences.all(existing.get().options(), create.options())
                                     + ". Open it as it is, change it with defineBucket, or choose another name");
         }
         if (!NameRules.isValid(create.name())) {
-            return ClusterStateDraft.rejected(
+            return new ClusterChange.ChangeRejected(
                     ClusterChange.RejectionCategory.INVALID, NameRules.errorMessage("bucket name", create.name()));
         }
         Optional<ChangeVerdict> rejection = checkLevel(create.options());
@@ -43,11 +45,10 @@ final class BucketChanges {
             return rejection.get();
         }
         if (draft.buckets.size() >= ClusterState.MAX_BUCKETS) {
-            return ClusterStateDraft.rejected(
-                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
+            return notPossible(
                     "the cluster has " + ClusterState.MAX_BUCKETS + " buckets, which is the maximum; drop one first");
         }
-        if (draft.buckets.stream().anyMatch(bucket -> bucket.number() == draft.epoch)) {
+        if (draft.bucket(draft.epoch).isPresent()) {
             // A bucket's number is its epoch, so an epoch can create only one bucket.
             return ClusterChange.RETRY_LATER;
         }
@@ -64,10 +65,8 @@ final class BucketChanges {
      */
     private Optional<ChangeVerdict> checkLevel(BucketOptions options) {
         return draft.level < ClusterLevel.of(options)
-                ? Optional.of(ClusterStateDraft.rejected(
-                        ClusterChange.RejectionCategory.NOT_POSSIBLE,
-                        "a bucket with " + options + " needs " + ClusterLevel.describeVersion(ClusterLevel.of(options))
-                                + " on every member"))
+                ? Optional.of(notPossible("a bucket with " + options + " needs "
+                        + ClusterLevel.describeVersion(ClusterLevel.of(options)) + " on every member"))
                 : Optional.empty();
     }
 
@@ -80,9 +79,7 @@ final class BucketChanges {
     ChangeVerdict change(ChangeBucket change) {
         Optional<BucketDefinition> existing = findByName(change.name());
         if (existing.isEmpty()) {
-            return ClusterStateDraft.rejected(
-                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
-                    "there is no bucket '" + change.name() + "' to change; it may have been dropped");
+            return notPossible("there is no bucket '" + change.name() + "' to change; it may have been dropped");
         }
         BucketDefinition bucket = existing.get();
         BucketOptions current = bucket.options();
@@ -92,7 +89,7 @@ final class BucketChanges {
         }
         String fixed = OptionDifferences.fixed(current, requested);
         if (!fixed.isEmpty()) {
-            return ClusterStateDraft.rejected(
+            return new ClusterChange.ChangeRejected(
                     ClusterChange.RejectionCategory.MISMATCH,
                     "bucket '" + bucket.name() + "' exists with options that cannot be changed: " + fixed
                             + ". Create another bucket and copy the data");
@@ -107,10 +104,8 @@ final class BucketChanges {
                 && current.readQuorum() == requested.readQuorum()
                 && current.writeQuorum() == requested.writeQuorum();
         if (findResize(bucket).isPresent() && !sameCounts) {
-            return ClusterStateDraft.rejected(
-                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
-                    "the number of replicas of bucket '" + bucket.name()
-                            + "' is already being changed; wait until its moves have finished");
+            return notPossible("the number of replicas of bucket '" + bucket.name()
+                    + "' is already being changed; wait until its moves have finished");
         }
         draft.buckets.remove(bucket);
         draft.buckets.add(
@@ -135,10 +130,8 @@ final class BucketChanges {
     ChangeVerdict drop(ClusterChange.DropBucket drop) {
         if (draft.buckets.stream()
                 .anyMatch(bucket -> bucket.number() == drop.number() && TransactionBucket.is(bucket, draft.level))) {
-            return ClusterStateDraft.rejected(
-                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
-                    "bucket '" + TransactionBucket.NAME
-                            + "' cannot be dropped, because it decides the transactions in flight");
+            return notPossible("bucket '" + TransactionBucket.NAME
+                    + "' cannot be dropped, because it decides the transactions in flight");
         }
         if (!draft.buckets.removeIf(bucket -> bucket.number() == drop.number())) {
             return ClusterChange.ALREADY_APPLIED;

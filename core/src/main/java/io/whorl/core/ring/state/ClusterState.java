@@ -136,36 +136,6 @@ public record ClusterState(
     }
 
     /**
-     * Creates a state at the first level without retired incarnations.
-     *
-     * @throws IllegalArgumentException under the same conditions as the canonical constructor
-     */
-    public ClusterState(
-            ClusterId id,
-            long lineage,
-            String name,
-            long epoch,
-            List<Member> members,
-            List<NodeId> removed,
-            List<BucketDefinition> buckets,
-            Layout layout,
-            List<NodeId> voters) {
-        this(
-                id,
-                lineage,
-                name,
-                epoch,
-                members,
-                removed,
-                buckets,
-                layout,
-                voters,
-                RetirementState.NONE,
-                ClusterLevel.FIRST,
-                0);
-    }
-
-    /**
      * Returns the state of epoch 1, with the ring that {@link io.whorl.core.ring.placement.Placement#plan} computes.
      *
      * @param id a new random id
@@ -194,7 +164,10 @@ public record ClusterState(
                 List.of(),
                 initialBuckets,
                 Layout.stable(ring, FIRST_EPOCH),
-                VoterSelection.choose(members, List.of()));
+                VoterSelection.choose(members, List.of()),
+                RetirementState.NONE,
+                ClusterLevel.FIRST,
+                0);
     }
 
     /** Returns a copy of this state at the given level, which every member must support. */
@@ -286,8 +259,26 @@ public record ClusterState(
         return member == null ? "" : member.zone();
     }
 
-    /** Returns null if the node is not a member. */
-    Member findMember(NodeId node) {
+    /** Returns the ids of all members, in ascending order. */
+    public List<NodeId> memberIds() {
+        return members.stream().map(Member::id).toList();
+    }
+
+    /** Returns the ids of the members that are active or leaving, in ascending order. */
+    public List<NodeId> unremovedIds() {
+        return members.stream()
+                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
+                .map(Member::id)
+                .toList();
+    }
+
+    /** Returns true if the node is a member with this status. */
+    public boolean has(NodeId node, Member.MembershipStatus status) {
+        Member member = findMember(node);
+        return member != null && member.status() == status;
+    }
+
+    private Member findMember(NodeId node) {
         // Binary search, because every request calls this for every replica node.
         int low = 0;
         int high = members.size() - 1;
@@ -361,6 +352,11 @@ public record ClusterState(
         return from < buckets.size() && buckets.get(from).number() == number
                 ? Optional.of(buckets.get(from))
                 : Optional.empty();
+    }
+
+    /** Returns true if the bucket is gone. Its number is the epoch of its creation, so a higher one may be yet to come. */
+    public boolean wasDropped(long bucket) {
+        return bucket <= epoch && bucket(bucket).isEmpty();
     }
 
     private static <T> List<T> sorted(List<T> values, Comparator<T> order) {

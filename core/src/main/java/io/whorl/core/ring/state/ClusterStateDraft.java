@@ -162,22 +162,18 @@ public final class ClusterStateDraft {
      */
     private ChangeVerdict raiseLevel(int newLevel) {
         if (newLevel > ClusterLevel.LATEST) {
-            return rejected(
-                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
-                    "this version does not support cluster level " + newLevel + "; its highest level is "
-                            + ClusterLevel.LATEST);
+            return notPossible("this version does not support cluster level " + newLevel + "; its highest level is "
+                    + ClusterLevel.LATEST);
         }
         if (newLevel <= level) {
             return ClusterChange.ALREADY_APPLIED;
         }
         if (buckets.stream()
                 .anyMatch(bucket -> TransactionBucket.is(bucket, newLevel) && !TransactionBucket.is(bucket, level))) {
-            return rejected(
-                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
-                    "this needs cluster level " + newLevel + ", which reserves the bucket name '"
-                            + TransactionBucket.NAME
-                            + "', but an application has registers or locks in a bucket of that name; copy its data to"
-                            + " another bucket, and then drop it");
+            return notPossible("this needs cluster level " + newLevel + ", which reserves the bucket name '"
+                    + TransactionBucket.NAME
+                    + "', but an application has registers or locks in a bucket of that name; copy its data to"
+                    + " another bucket, and then drop it");
         }
         level = newLevel;
         return ClusterChange.APPLIED;
@@ -188,10 +184,8 @@ public final class ClusterStateDraft {
             return ClusterChange.ALREADY_APPLIED;
         }
         if (level < ClusterLevel.TRANSACTIONS) {
-            return rejected(
-                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
-                    "a bandwidth for the whole cluster needs cluster level " + ClusterLevel.TRANSACTIONS
-                            + ", but the level is " + level);
+            return notPossible("a bandwidth for the whole cluster needs cluster level " + ClusterLevel.TRANSACTIONS
+                    + ", but the level is " + level);
         }
         moveBandwidth = bytesPerSecond;
         return ClusterChange.APPLIED;
@@ -205,7 +199,7 @@ public final class ClusterStateDraft {
                 .filter(member -> handOver.candidates().contains(member.id()))
                 .toList();
         if (candidates.isEmpty()) {
-            return rejected(ClusterChange.RejectionCategory.NOT_POSSIBLE, "all other members are closing or down");
+            return notPossible("all other members are closing or down");
         }
         voters = VoterSelection.choose(candidates, voters);
         return ClusterChange.APPLIED;
@@ -294,6 +288,10 @@ public final class ClusterStateDraft {
                 .toList();
     }
 
+    Optional<BucketDefinition> bucket(long number) {
+        return buckets.stream().filter(bucket -> bucket.number() == number).findFirst();
+    }
+
     Optional<Move> move(int partition) {
         for (Move move : moves) {
             if (move.partition() == partition) {
@@ -327,7 +325,7 @@ public final class ClusterStateDraft {
         return ascending;
     }
 
-    static ChangeRejected rejected(ClusterChange.RejectionCategory category, String reason) {
-        return new ChangeRejected(category, reason);
+    static ChangeRejected notPossible(String reason) {
+        return new ChangeRejected(ClusterChange.RejectionCategory.NOT_POSSIBLE, reason);
     }
 }

@@ -1,11 +1,12 @@
 package io.whorl.core.ring.state;
 
+import static io.whorl.core.ring.state.ClusterStateDraft.notPossible;
+
 import io.whorl.api.IndexField;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.IndexDefinition;
 import io.whorl.core.ring.state.ClusterChange.ChangeVerdict;
-import io.whorl.core.ring.state.ClusterChange.RejectionCategory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,10 +16,10 @@ final class IndexChanges {
     private IndexChanges() {}
 
     static ChangeVerdict create(ClusterStateDraft draft, ClusterChange.CreateIndex create) {
-        Optional<BucketDefinition> found = find(draft, create.bucket());
+        Optional<BucketDefinition> found = draft.bucket(create.bucket());
         if (found.isEmpty()) {
-            return ClusterStateDraft.rejected(
-                    RejectionCategory.MISMATCH, "the bucket was dropped; open it again by its name");
+            return new ClusterChange.ChangeRejected(
+                    ClusterChange.RejectionCategory.MISMATCH, "the bucket was dropped; open it again by its name");
         }
         BucketDefinition bucket = found.get();
         if (bucket.index(create.field()).isPresent()) {
@@ -26,7 +27,7 @@ final class IndexChanges {
         }
         Optional<String> objection = objection(draft, bucket);
         if (objection.isPresent()) {
-            return ClusterStateDraft.rejected(RejectionCategory.NOT_POSSIBLE, objection.get());
+            return notPossible(objection.get());
         }
         if (bucket.index(draft.epoch).isPresent()) {
             // An index's number is its epoch, so an epoch can create only one index of a bucket.
@@ -55,19 +56,13 @@ final class IndexChanges {
     }
 
     static ChangeVerdict drop(ClusterStateDraft draft, ClusterChange.DropIndex drop) {
-        Optional<BucketDefinition> bucket = find(draft, drop.bucket());
+        Optional<BucketDefinition> bucket = draft.bucket(drop.bucket());
         if (bucket.flatMap(found -> found.index(drop.number())).isEmpty()) {
             return ClusterChange.ALREADY_APPLIED;
         }
         List<IndexDefinition> indexes = new ArrayList<>(bucket.get().indexes());
         indexes.removeIf(index -> index.number() == drop.number());
         return replace(draft, bucket.get(), indexes);
-    }
-
-    private static Optional<BucketDefinition> find(ClusterStateDraft draft, long number) {
-        return draft.buckets.stream()
-                .filter(bucket -> bucket.number() == number)
-                .findFirst();
     }
 
     private static ChangeVerdict replace(

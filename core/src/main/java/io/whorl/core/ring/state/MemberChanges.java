@@ -1,5 +1,7 @@
 package io.whorl.core.ring.state;
 
+import static io.whorl.core.ring.state.ClusterStateDraft.notPossible;
+
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.Move;
@@ -45,10 +47,8 @@ final class MemberChanges {
         Member member = admit.member().with(Member.MembershipStatus.ACTIVE);
         NodeId id = member.id();
         if (draft.wasRemoved(id) || draft.has(id, Member.MembershipStatus.REMOVED)) {
-            return ClusterStateDraft.rejected(
-                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
-                    "node " + id + " at " + member.address() + " was a member and has left or was removed. "
-                            + ClusterState.ADVICE_TO_FORMER_MEMBER);
+            return notPossible("node " + id + " at " + member.address() + " was a member and has left or was removed. "
+                    + ClusterState.ADVICE_TO_FORMER_MEMBER);
         }
         if (admit.member().status() == Member.MembershipStatus.LEAVING
                 && draft.has(id, Member.MembershipStatus.LEAVING)) {
@@ -121,7 +121,7 @@ final class MemberChanges {
 
     private ChangeVerdict reweigh(ClusterChange.Reweigh reweigh) {
         if (reweigh.weight() < 1 || reweigh.weight() > Member.MAX_WEIGHT) {
-            return ClusterStateDraft.rejected(
+            return new ClusterChange.ChangeRejected(
                     ClusterChange.RejectionCategory.INVALID,
                     "weight must be between 1 and " + Member.MAX_WEIGHT + ", but was " + reweigh.weight());
         }
@@ -282,9 +282,5 @@ final class MemberChanges {
 
     private static ChangeVerdict notAMember(NodeId node) {
         return notPossible("this cluster has no member with node id " + node);
-    }
-
-    private static ChangeVerdict notPossible(String reason) {
-        return ClusterStateDraft.rejected(ClusterChange.RejectionCategory.NOT_POSSIBLE, reason);
     }
 }

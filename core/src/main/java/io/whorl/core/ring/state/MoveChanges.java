@@ -1,6 +1,7 @@
 package io.whorl.core.ring.state;
 
-import io.whorl.core.ring.BucketDefinition;
+import static io.whorl.core.ring.state.ClusterStateDraft.notPossible;
+
 import io.whorl.core.ring.BucketResize;
 import io.whorl.core.ring.FormerReplica;
 import io.whorl.core.ring.Member;
@@ -30,7 +31,7 @@ final class MoveChanges {
      */
     ChangeVerdict begin(ClusterChange.BeginMoves begin) {
         if (begin.maxMoves() < 1) {
-            return ClusterStateDraft.rejected(
+            return new ClusterChange.ChangeRejected(
                     ClusterChange.RejectionCategory.INVALID,
                     "the number of concurrent moves must be at least 1, but was " + begin.maxMoves());
         }
@@ -190,7 +191,8 @@ final class MoveChanges {
     private Optional<Move> resize(int partition, List<NodeId> list) {
         for (BucketResize resize : draft.resizes) {
             int slotCount = resize.slotCounts().get(partition);
-            int targetCount = bucket(resize.bucket()).options().replicas();
+            int targetCount =
+                    draft.bucket(resize.bucket()).orElseThrow().options().replicas();
             if (slotCount < targetCount && slotCount < list.size()) {
                 return Optional.of(
                         move(partition, resize.bucket(), slotCount, MovePhase.ADDING, null, list.get(slotCount)));
@@ -201,13 +203,6 @@ final class MoveChanges {
             }
         }
         return Optional.empty();
-    }
-
-    private BucketDefinition bucket(long number) {
-        return draft.buckets.stream()
-                .filter(bucket -> bucket.number() == number)
-                .findFirst()
-                .orElseThrow();
     }
 
     // ---- excluding, finishing and aborting
@@ -307,11 +302,9 @@ final class MoveChanges {
             case ADDING -> addFormerReplica(move, move.incoming().orElseThrow(), move.rank(), Integer.MAX_VALUE);
             case REMOVING -> {}
             case EXCLUDED, REMOVING_LOST -> {
-                return ClusterStateDraft.rejected(
-                        ClusterChange.RejectionCategory.NOT_POSSIBLE,
-                        "the move of partition " + move.partition() + " is " + move.phase()
-                                + " and cannot be aborted, because the previous owner has missed writes;"
-                                + " let it finish, or remove the incoming node");
+                return notPossible("the move of partition " + move.partition() + " is " + move.phase()
+                        + " and cannot be aborted, because the previous owner has missed writes;"
+                        + " let it finish, or remove the incoming node");
             }
         }
         draft.moves.remove(move);
@@ -365,7 +358,8 @@ final class MoveChanges {
 
     private void applyFreeResizeSteps() {
         for (BucketResize resize : List.copyOf(draft.resizes)) {
-            int targetCount = bucket(resize.bucket()).options().replicas();
+            int targetCount =
+                    draft.bucket(resize.bucket()).orElseThrow().options().replicas();
             BucketResize next = resize;
             for (int partition = 0; partition < draft.preferenceLists.size(); partition++) {
                 int listed = draft.preferenceLists.get(partition).size();

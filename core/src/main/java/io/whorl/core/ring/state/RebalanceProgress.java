@@ -21,11 +21,7 @@ public final class RebalanceProgress {
 
     /** Returns the moves that are pending or in progress. */
     public static List<UpcomingMove> remainingMoves(ClusterState state) {
-        Layout layout = state.layout();
-        boolean nothingPending = layout.target().isEmpty()
-                && layout.moves().isEmpty()
-                && layout.resizes().isEmpty();
-        return nothingPending ? List.of() : ChangePlan.remainingMoves(new ClusterStateDraft(state));
+        return state.layout().hasMovesLeft() ? ChangePlan.remainingMoves(new ClusterStateDraft(state)) : List.of();
     }
 
     /**
@@ -50,9 +46,7 @@ public final class RebalanceProgress {
      */
     public static boolean isStable(ClusterState state) {
         Layout layout = state.layout();
-        return layout.target().isEmpty()
-                && layout.moves().isEmpty()
-                && layout.resizes().isEmpty()
+        return !layout.hasMovesLeft()
                 && layout.formerReplicas().isEmpty()
                 && state.members().stream().allMatch(member -> member.status() == Member.MembershipStatus.ACTIVE);
     }

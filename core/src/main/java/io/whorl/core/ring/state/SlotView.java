@@ -55,7 +55,8 @@ final class SlotView {
             if (move.isPresent() && move.get().rank() == rank) {
                 addMovingSlot(move.get(), owner, slots, required);
             } else {
-                slots.add(isLost(owner) ? Slot.excluded(List.of()) : Slot.stable(owner));
+                boolean isLost = state.has(owner, Member.MembershipStatus.REMOVED);
+                slots.add(isLost ? Slot.excluded(List.of()) : Slot.stable(owner));
             }
         }
         move.filter(entry -> entry.phase() == MovePhase.ADDING)
@@ -106,18 +107,11 @@ final class SlotView {
         };
     }
 
-    private boolean isLost(NodeId node) {
-        Member member = state.findMember(node);
-        return member != null && member.status() == Member.MembershipStatus.REMOVED;
-    }
-
     List<NodeId> fallbacks() {
         List<NodeId> writers = slots().writers();
         List<NodeId> fallbacks = new ArrayList<>();
         for (NodeId node : list.subList(ownedSlots, list.size())) {
-            boolean active = state.member(node)
-                    .filter(member -> member.status() == Member.MembershipStatus.ACTIVE)
-                    .isPresent();
+            boolean active = state.has(node, Member.MembershipStatus.ACTIVE);
             if (active && !writers.contains(node)) {
                 fallbacks.add(node);
             }

@@ -82,7 +82,8 @@ public final class ZoneSlots {
             if (move.isPresent() && move.get().rank() == rank) {
                 addMovingSlot(move.get(), owner);
             } else {
-                counted.add(isLost(owner) ? Slot.excluded(List.of()) : Slot.stable(owner));
+                boolean isLost = state.has(owner, Member.MembershipStatus.REMOVED);
+                counted.add(isLost ? Slot.excluded(List.of()) : Slot.stable(owner));
             }
         }
         if (counted.isEmpty()) {
@@ -114,11 +115,5 @@ public final class ZoneSlots {
 
     private boolean isInZone(NodeId node) {
         return !zone.isEmpty() && state.zoneOf(node).equals(zone);
-    }
-
-    private boolean isLost(NodeId node) {
-        return state.member(node)
-                .filter(member -> member.status() == Member.MembershipStatus.REMOVED)
-                .isPresent();
     }
 }

@@ -16,6 +16,7 @@ import io.whorl.core.store.records.RangeContexts;
 import io.whorl.core.store.records.StoredRecords;
 import io.whorl.core.store.seen.RetirementMark;
 import io.whorl.core.store.seen.SeenSetCheckpoints;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.MalformedBytesException;
@@ -86,7 +87,7 @@ final class ReplicaSalvager {
         WriteBatch batch = new WriteBatch();
         if (mark.isAtStart()) {
             byte[] ownContexts = ReplicaKeys.ownContext(id);
-            batch.deleteRange(Space.META, ownContexts, ReplicaKeys.end(ownContexts));
+            batch.deleteRange(Space.META, ownContexts, ByteKey.endOfPrefix(ownContexts));
             eraseIndexes(batch);
         }
         if (oldSeen == null) {
@@ -147,9 +148,9 @@ final class ReplicaSalvager {
      */
     private byte[] scan(Space space, int maxEntries, WriteBatch batch, EntryFilter filter) {
         byte[] prefix = ReplicaKeys.replica(id);
-        byte[] end = ReplicaKeys.end(prefix);
+        byte[] end = ByteKey.endOfPrefix(prefix);
         byte[] last = mark.isAtStart() ? null : mark.upTo();
-        byte[] from = last == null ? prefix : ReplicaKeys.after(last);
+        byte[] from = last == null ? prefix : ByteKey.after(last);
         try (StorageEngine.Cursor cursor = storage.scan(space, from, end)) {
             int bytes = 0;
             for (int i = 0; i < maxEntries && bytes < MAX_STEP_BYTES; i++) {
@@ -167,7 +168,7 @@ final class ReplicaSalvager {
         } catch (StorageException e) {
             requireBeyondRepair(e);
             // The engine cannot scan past the corruption and does not report where it ends, so remove the rest.
-            batch.deleteRange(space, last == null ? prefix : ReplicaKeys.after(last), end);
+            batch.deleteRange(space, last == null ? prefix : ByteKey.after(last), end);
             pendingRemovals++;
             return null;
         }
@@ -195,7 +196,7 @@ final class ReplicaSalvager {
     private DotSet readableSeen() {
         DotSetBuilder seen = DotSet.builder();
         byte[] log = ReplicaKeys.replica(id);
-        try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, log, ReplicaKeys.end(log))) {
+        try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, log, ByteKey.endOfPrefix(log))) {
             while (cursor.next()) {
                 seen.add(ReplicaKeys.dotOf(cursor.key()));
             }

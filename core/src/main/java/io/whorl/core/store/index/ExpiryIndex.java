@@ -5,6 +5,7 @@ import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.HybridTimestamp;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
@@ -149,7 +150,7 @@ public final class ExpiryIndex {
      */
     public long earliest() {
         byte[] prefix = ReplicaKeys.expiries(id);
-        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ReplicaKeys.end(prefix))) {
+        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ByteKey.endOfPrefix(prefix))) {
             boolean hasEntry = cursor.next();
             mayHaveEntries |= hasEntry;
             hasReadEarliest = true;

@@ -17,6 +17,7 @@ import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.store.records.EmptyRanges;
 import io.whorl.core.store.records.RecordPage;
 import io.whorl.core.store.records.StoredRecords;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
@@ -263,7 +264,7 @@ final class FieldIndex {
     private CandidatePage read(CandidateRange range, int maxBytes) {
         byte[] from = ReplicaKeys.indexEntry(replica, number, range.from());
         byte[] to = range.to() == null
-                ? ReplicaKeys.end(ReplicaKeys.indexEntry(replica, number, EMPTY))
+                ? ByteKey.endOfPrefix(ReplicaKeys.indexEntry(replica, number, EMPTY))
                 : ReplicaKeys.indexEntry(replica, number, range.to());
         emptyRanges = emptyRanges == null ? new EmptyRanges() : emptyRanges;
         List<byte[]> entries = new ArrayList<>();

@@ -2,8 +2,8 @@ package io.whorl.core.store.keyindex;
 
 import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.ValuePrefix;
+import io.whorl.core.version.ByteKey;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
@@ -82,11 +82,7 @@ final class KeyCollectingCursor implements Cursor {
             Collections.reverse(keys);
             index.onScanned(exhausted ? from : keys.get(0), to, keys, recordBytes);
         } else {
-            index.onScanned(from, exhausted ? to : after(keys.get(keys.size() - 1)), keys, recordBytes);
+            index.onScanned(from, exhausted ? to : ByteKey.after(keys.get(keys.size() - 1)), keys, recordBytes);
         }
-    }
-
-    private static byte[] after(byte[] key) {
-        return Arrays.copyOf(key, key.length + 1);
     }
 }

@@ -8,6 +8,7 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.Dot;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -286,7 +287,7 @@ public final class ReplicaKeys {
     public static List<Long> markedIndexes(StorageEngine storage, ReplicaId replica) {
         List<Long> numbers = new ArrayList<>();
         byte[] prefix = tagged(BUILD_MARK, replica, 0);
-        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, end(prefix))) {
+        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ByteKey.endOfPrefix(prefix))) {
             while (cursor.next()) {
                 numbers.add((long) LONGS.get(cursor.key(), prefix.length));
             }
@@ -297,7 +298,7 @@ public final class ReplicaKeys {
     /** Removes a replica's entries and build mark of one index. */
     public static void eraseIndex(ReplicaId replica, long index, WriteBatch batch) {
         byte[] entries = indexEntry(replica, index, new byte[0]);
-        batch.deleteRange(Space.META, entries, end(entries));
+        batch.deleteRange(Space.META, entries, ByteKey.endOfPrefix(entries));
         batch.delete(Space.META, buildMark(replica, index));
     }
 
@@ -339,21 +340,21 @@ public final class ReplicaKeys {
     private static void erase(ReplicaId replica, byte[] tags, WriteBatch batch) {
         for (byte tag : tags) {
             byte[] tagged = tagged(tag, replica, 0);
-            batch.deleteRange(Space.META, tagged, end(tagged));
+            batch.deleteRange(Space.META, tagged, ByteKey.endOfPrefix(tagged));
         }
     }
 
     /** Removes the origins of all replicas. */
     public static void eraseOrigins(WriteBatch batch) {
         byte[] prefix = {ORIGIN};
-        batch.deleteRange(Space.META, prefix, end(prefix));
+        batch.deleteRange(Space.META, prefix, ByteKey.endOfPrefix(prefix));
     }
 
     /** Removes all data of a replica. */
     public static void erase(ReplicaId replica, WriteBatch batch) {
         byte[] prefix = replica(replica);
-        batch.deleteRange(Space.RECORDS, prefix, end(prefix));
-        batch.deleteRange(Space.DOTS, prefix, end(prefix));
+        batch.deleteRange(Space.RECORDS, prefix, ByteKey.endOfPrefix(prefix));
+        batch.deleteRange(Space.DOTS, prefix, ByteKey.endOfPrefix(prefix));
         erase(replica, TAGS, batch);
     }
 
@@ -406,7 +407,7 @@ public final class ReplicaKeys {
         BitSet partitions = new BitSet();
         byte[] usedPrefix =
                 ByteBuffer.allocate(1 + Long.BYTES).put(USED).putLong(bucket).array();
-        try (StorageEngine.Cursor cursor = storage.scan(Space.META, usedPrefix, end(usedPrefix))) {
+        try (StorageEngine.Cursor cursor = storage.scan(Space.META, usedPrefix, ByteKey.endOfPrefix(usedPrefix))) {
             while (cursor.next()) {
                 partitions.set((int) INTS.get(cursor.key(), usedPrefix.length));
             }
@@ -427,7 +428,7 @@ public final class ReplicaKeys {
         for (int next = partitions.nextClearBit(0); next < Ring.MAX_PARTITIONS; next = partitions.nextClearBit(next)) {
             byte[] from = Arrays.copyOf(prefix, prefix.length + Integer.BYTES);
             INTS.set(from, prefix.length, next);
-            try (StorageEngine.Cursor cursor = storage.scan(space, from, end(prefix))) {
+            try (StorageEngine.Cursor cursor = storage.scan(space, from, ByteKey.endOfPrefix(prefix))) {
                 if (!cursor.next()) {
                     return;
                 }
@@ -438,14 +439,14 @@ public final class ReplicaKeys {
     }
 
     private static boolean isStored(StorageEngine storage, Space space, byte[] prefix) {
-        try (StorageEngine.Cursor cursor = storage.scan(space, prefix, end(prefix))) {
+        try (StorageEngine.Cursor cursor = storage.scan(space, prefix, ByteKey.endOfPrefix(prefix))) {
             return cursor.next();
         }
     }
 
     private static void collect(StorageEngine storage, byte tag, int length, TreeSet<ReplicaId> replicas) {
         byte[] prefix = {tag};
-        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, end(prefix))) {
+        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ByteKey.endOfPrefix(prefix))) {
             while (cursor.next()) {
                 byte[] stored = cursor.key();
                 if (stored.length == length) {
@@ -461,7 +462,7 @@ public final class ReplicaKeys {
      */
     private static void collectOwnContexts(StorageEngine storage, TreeSet<ReplicaId> replicas) {
         byte[] from = {OWN_CONTEXT};
-        byte[] end = end(from);
+        byte[] end = ByteKey.endOfPrefix(from);
         while (true) {
             try (StorageEngine.Cursor cursor = storage.scan(Space.META, from, end)) {
                 if (!cursor.next()) {
@@ -472,26 +473,9 @@ public final class ReplicaKeys {
                 if (isOwnContext) {
                     replicaAt(key, 1).ifPresent(replicas::add);
                 }
-                from = isOwnContext ? end(Arrays.copyOf(key, 1 + REPLICA_BYTES)) : after(key);
+                from = isOwnContext ? ByteKey.endOfPrefix(Arrays.copyOf(key, 1 + REPLICA_BYTES)) : ByteKey.after(key);
             }
         }
-    }
-
-    /** Returns the first key after all keys with the prefix, or null if there is none. */
-    public static byte[] end(byte[] prefix) {
-        for (int i = prefix.length - 1; i >= 0; i--) {
-            if (prefix[i] != (byte) 0xff) {
-                byte[] end = Arrays.copyOf(prefix, i + 1);
-                end[i]++;
-                return end;
-            }
-        }
-        return null;
-    }
-
-    /** Returns the immediate successor of a key. */
-    public static byte[] after(byte[] key) {
-        return Arrays.copyOf(key, key.length + 1);
     }
 
     /** Returns an array with the tag and the replica, followed by {@code extraBytes} bytes for the caller to fill. */

@@ -2,7 +2,7 @@ package io.whorl.core.store.records;
 
 import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.ValuePrefix;
-import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.version.ByteKey;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;
@@ -84,7 +84,7 @@ public final class EmptyRanges {
             add(new EmptyRange(range.from, key, KeptPart.LOWER, range.lastUse));
         }
         if (range.kept != KeptPart.LOWER) {
-            add(new EmptyRange(ReplicaKeys.after(key), range.to, KeptPart.UPPER, range.lastUse));
+            add(new EmptyRange(ByteKey.after(key), range.to, KeptPart.UPPER, range.lastUse));
         }
     }
 
@@ -202,13 +202,13 @@ public final class EmptyRanges {
             }
             if (tombstones >= MIN_TOMBSTONES || jumps > 1 || (jumps == 1 && tombstones > 0)) {
                 remember(
-                        key != null && descending ? ReplicaKeys.after(key) : remainingFrom,
+                        key != null && descending ? ByteKey.after(key) : remainingFrom,
                         key != null && !descending ? key : remainingTo);
             }
             if (key != null && descending) {
                 remainingTo = key;
             } else if (key != null) {
-                remainingFrom = ReplicaKeys.after(key);
+                remainingFrom = ByteKey.after(key);
             }
             return key != null;
         }

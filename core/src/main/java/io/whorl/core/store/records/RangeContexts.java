@@ -52,8 +52,8 @@ public final class RangeContexts {
         /** Returns the range of the keys after {@code after} and up to {@code upTo}. Null means no bound. */
         public static Range between(byte[] after, byte[] upTo, DotSet context) {
             return new Range(
-                    after == null ? new byte[0] : ReplicaKeys.after(after),
-                    upTo == null ? null : ReplicaKeys.after(upTo),
+                    after == null ? new byte[0] : ByteKey.after(after),
+                    upTo == null ? null : ByteKey.after(upTo),
                     context);
         }
 
@@ -80,7 +80,7 @@ public final class RangeContexts {
             return;
         }
         byte[] prefix = ReplicaKeys.rangeContext(replica, new byte[0]);
-        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ReplicaKeys.end(prefix))) {
+        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ByteKey.endOfPrefix(prefix))) {
             while (cursor.next()) {
                 byte[] from = Arrays.copyOfRange(cursor.key(), prefix.length, cursor.key().length);
                 ranges.put(new ByteKey(from), decode(from, cursor.value()));
@@ -177,7 +177,7 @@ public final class RangeContexts {
      * @param upTo null to remove the whole range
      */
     public void shortenFirst(byte[] upTo, WriteBatch batch) {
-        byte[] end = upTo == null ? null : ReplicaKeys.after(upTo);
+        byte[] end = upTo == null ? null : ByteKey.after(upTo);
         Range first = first();
         remove(first, batch);
         if (end != null && first.endsAfter(end)) {
@@ -188,7 +188,7 @@ public final class RangeContexts {
     /** Adds the removal of a replica's stored ranges to a batch, whether or not they are valid and readable. */
     public static void removeStored(ReplicaId replica, WriteBatch batch) {
         byte[] prefix = ReplicaKeys.rangeContext(replica, new byte[0]);
-        batch.deleteRange(Space.META, prefix, ReplicaKeys.end(prefix));
+        batch.deleteRange(Space.META, prefix, ByteKey.endOfPrefix(prefix));
     }
 
     private void put(Range range, WriteBatch batch) {

@@ -14,6 +14,7 @@ import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.store.records.RecordPage.StoredRecord;
 import io.whorl.core.store.records.RecordRange.RecordDetail;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
@@ -302,11 +303,11 @@ public final class StoredRecords {
     }
 
     private byte[] startAfter(byte[] key) {
-        return key == null ? ReplicaKeys.replica(replica) : ReplicaKeys.after(ReplicaKeys.record(replica, key));
+        return key == null ? ReplicaKeys.replica(replica) : ByteKey.after(ReplicaKeys.record(replica, key));
     }
 
     private byte[] endAfter(byte[] key) {
-        return key == null ? ReplicaKeys.end(ReplicaKeys.replica(replica)) : startAfter(key);
+        return key == null ? ByteKey.endOfPrefix(ReplicaKeys.replica(replica)) : startAfter(key);
     }
 
     /**
@@ -323,7 +324,7 @@ public final class StoredRecords {
     public RecordPage range(RecordRange range) {
         byte[] from = ReplicaKeys.record(replica, range.from());
         byte[] to = range.to() == null
-                ? ReplicaKeys.end(ReplicaKeys.replica(replica))
+                ? ByteKey.endOfPrefix(ReplicaKeys.replica(replica))
                 : ReplicaKeys.record(replica, range.to());
         try (StorageEngine.Cursor cursor = keyIndex != null && range.detail() == RecordDetail.PRESENCE
                 ? keyIndex.scan(from, to, range.descending(), () -> scanStorage(range, from, to))

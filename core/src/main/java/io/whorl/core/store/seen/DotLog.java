@@ -7,6 +7,7 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.version.Actor;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.ChecksumEnvelope;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotRange;
@@ -129,7 +130,7 @@ public final class DotLog {
     public DotSet recover() {
         DotSetBuilder dots = DotSet.builder();
         byte[] prefix = ReplicaKeys.replica(replica);
-        try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, prefix, ReplicaKeys.end(prefix))) {
+        try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, prefix, ByteKey.endOfPrefix(prefix))) {
             while (cursor.next()) {
                 dots.add(ReplicaKeys.dotOf(cursor.key()));
             }
@@ -206,7 +207,7 @@ public final class DotLog {
                 batch.delete(Space.DOTS, from);
             } else {
                 byte[] last = ReplicaKeys.dot(replica, range.actor(), range.to());
-                batch.deleteRange(Space.DOTS, from, ReplicaKeys.after(last));
+                batch.deleteRange(Space.DOTS, from, ByteKey.after(last));
             }
         }
         logged.set(dots().minus(pruned));
@@ -274,8 +275,8 @@ public final class DotLog {
     public byte[] scrub(byte[] after, int maxBytes) {
         byte[] prefix = ReplicaKeys.replica(replica);
         byte[] last = after;
-        byte[] from = after == null ? prefix : ReplicaKeys.after(after);
-        try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, from, ReplicaKeys.end(prefix))) {
+        byte[] from = after == null ? prefix : ByteKey.after(after);
+        try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, from, ByteKey.endOfPrefix(prefix))) {
             for (int bytes = 0; bytes < maxBytes; ) {
                 if (!cursor.next()) {
                     return null;
@@ -310,7 +311,7 @@ public final class DotLog {
 
     private void scan(Actor actor, long first, long count, BiConsumer<Dot, byte[]> action, BooleanSupplier done) {
         byte[] from = ReplicaKeys.dot(replica, actor, first);
-        byte[] to = ReplicaKeys.after(ReplicaKeys.dot(replica, actor, first + count - 1));
+        byte[] to = ByteKey.after(ReplicaKeys.dot(replica, actor, first + count - 1));
         try (StorageEngine.Cursor cursor = storage.scan(Space.DOTS, from, to)) {
             while (!done.getAsBoolean() && cursor.next()) {
                 action.accept(ReplicaKeys.dotOf(cursor.key()), StoredValueCodec.openKey(cursor.value()));

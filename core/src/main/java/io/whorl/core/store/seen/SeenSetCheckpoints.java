@@ -8,6 +8,7 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.version.Actor;
+import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.ChecksumEnvelope;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
@@ -54,7 +55,7 @@ public final class SeenSetCheckpoints {
     public void remove(WriteBatch batch) {
         for (boolean second : new boolean[] {false, true}) {
             byte[] prefix = ReplicaKeys.seen(replica, second);
-            batch.deleteRange(Space.META, prefix, ReplicaKeys.end(prefix));
+            batch.deleteRange(Space.META, prefix, ByteKey.endOfPrefix(prefix));
         }
     }
 
@@ -119,7 +120,7 @@ public final class SeenSetCheckpoints {
             Map<Actor, MalformedBytesException> corrupt,
             DotSetBuilder seen) {
         byte[] prefix = ReplicaKeys.seen(replica, second);
-        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ReplicaKeys.end(prefix))) {
+        try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ByteKey.endOfPrefix(prefix))) {
             while (cursor.next()) {
                 Actor actor = ReplicaKeys.actorOfSeen(cursor.key());
                 byte[] value = cursor.value();

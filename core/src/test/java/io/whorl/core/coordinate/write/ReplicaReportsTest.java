@@ -35,7 +35,8 @@ class ReplicaReportsTest {
     void a_put_removes_older_values_and_their_history_but_keeps_newer_values() {
         report(List.of(sibling(WRITE, 10), sibling(OLDER, 9)), REPLACED);
         report(List.of(sibling(WRITE, 10), sibling(NEWER, 11)));
-        assertThat(reports.replacedBy(WRITE, 10).map(RemovalTarget::dots)).contains(DotSet.of(OLDER, REPLACED));
+        assertThat(reports.replacedBy(WRITE, 10).map(RemovalTarget::dots))
+                .contains(DotSet.of(List.of(OLDER, REPLACED)));
     }
 
     @Test
@@ -47,7 +48,8 @@ class ReplicaReportsTest {
     @Test
     void a_delete_removes_all_reported_values() {
         report(List.of(sibling(OLDER, 9), sibling(NEWER, 11)), WRITE);
-        assertThat(reports.replacedBy(WRITE, DELETE).map(RemovalTarget::dots)).contains(DotSet.of(OLDER, NEWER));
+        assertThat(reports.replacedBy(WRITE, DELETE).map(RemovalTarget::dots))
+                .contains(DotSet.of(List.of(OLDER, NEWER)));
     }
 
     @Test

@@ -158,7 +158,9 @@ class UntrustedContextTest {
      * bytes.
      */
     private static DotSet withUnknownRetirement(long retirement, DotSet dots) {
-        DotSet retired = DotSet.ofRetired(RetiredIncarnations.none().with(retirement, List.of(99L)));
+        DotSet retired = DotSet.ofRetired(
+                RetiredIncarnations.none().with(retirement, List.of(99L)).latestNumber(),
+                RetiredIncarnations.none().with(retirement, List.of(99L)));
         return DotSetCodec.decode(DotSetCodec.encode(dots.join(retired)));
     }
 }

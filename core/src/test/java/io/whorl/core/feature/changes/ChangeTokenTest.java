@@ -21,7 +21,7 @@ class ChangeTokenTest {
             RetiredIncarnations.none().with(4, List.of(99L));
 
     private static DotSet dots(int actors) {
-        DotSetBuilder dots = DotSet.builder().join(DotSet.ofRetired(RETIRED));
+        DotSetBuilder dots = DotSet.builder().join(DotSet.ofRetired(RETIRED.latestNumber(), RETIRED));
         for (int i = 1; i <= actors; i++) {
             dots.addRange(new Actor(-i, 0, ActorRole.REPLICA), 1, 5_000);
         }

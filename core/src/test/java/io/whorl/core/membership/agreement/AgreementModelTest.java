@@ -6,8 +6,10 @@ import io.whorl.api.BucketOptions;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.RetirementState;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import java.util.ArrayDeque;
@@ -187,6 +189,9 @@ class AgreementModelTest {
                 state.removed(),
                 state.buckets(),
                 state.layout(),
-                voters);
+                voters,
+                RetirementState.NONE,
+                ClusterLevel.FIRST,
+                0);
     }
 }

@@ -109,7 +109,7 @@ class VoterTest {
         assertThat(proposal.on(new NodeId(9), new Promise(2, ballot(5, ONE), Optional.empty())))
                 .isEqualTo(proposal);
         assertThat(proposal.on(ONE, new ProposalAccepted(2, ballot(5, ONE)))).isEqualTo(proposal);
-        assertThat(proposal.missing()).containsExactly(ONE, TWO, THREE);
+        assertThat(proposal.responded()).isEmpty();
     }
 
     @Test

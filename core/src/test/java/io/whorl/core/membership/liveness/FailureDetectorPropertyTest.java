@@ -70,7 +70,7 @@ class FailureDetectorPropertyTest {
                         .as("seed %d", seed)
                         .isZero();
             }
-            assertThat(source.detector.snapshot(other.id).orElseThrow().isDegraded())
+            assertThat(isDegraded(source.detector.snapshot(other.id).orElseThrow()))
                     .as("seed %d: the node that cannot reach the member avoids it", seed)
                     .isTrue();
         }
@@ -214,7 +214,7 @@ class FailureDetectorPropertyTest {
             network.heal();
             network.run(2 * SETTINGS.interval());
 
-            assertThat(source.detector.snapshot(other.id).orElseThrow().isDegraded())
+            assertThat(isDegraded(source.detector.snapshot(other.id).orElseThrow()))
                     .as("seed %d", seed)
                     .isFalse();
         }
@@ -270,5 +270,9 @@ class FailureDetectorPropertyTest {
     private static long maxFailureDetectionTime(int members) {
         long maxInterval = SETTINGS.interval() * (1 + LivenessSettings.MAX_HEALTH_MULTIPLIER);
         return 2L * members * maxInterval + 2 * maxInterval + 2 * SETTINGS.maxSuspicionTimeout(members);
+    }
+
+    private static boolean isDegraded(MemberLiveness member) {
+        return member.status() != PeerStatus.ALIVE || !member.direct();
     }
 }

@@ -6,6 +6,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,22 @@ class ClientAdmissionTest {
     }
 
     private static Hello node(String name, Optional<ClusterId> cluster) {
-        return new Hello(name, cluster, new NodeId(1), 10, 1, ADDRESS);
+        return new Hello(
+                name,
+                cluster,
+                new NodeId(1),
+                10,
+                1,
+                ADDRESS,
+                0,
+                Optional.empty(),
+                ClusterLevel.LATEST,
+                true,
+                false,
+                0,
+                0,
+                false,
+                false);
     }
 
     private static void assertRejected(Hello client, Hello node, HandshakeRejectionType kind, String... reason) {
@@ -41,7 +57,22 @@ class ClientAdmissionTest {
 
     @Test
     void admits_a_client_however_often_its_cluster_has_been_recovered() {
-        Hello recoveredTwice = new Hello("shop", OLD, new NodeId(1), 10, 1, ADDRESS, 88, Optional.of(77L));
+        Hello recoveredTwice = new Hello(
+                "shop",
+                OLD,
+                new NodeId(1),
+                10,
+                1,
+                ADDRESS,
+                88,
+                Optional.of(77L),
+                ClusterLevel.LATEST,
+                true,
+                false,
+                0,
+                0,
+                false,
+                false);
 
         assertThat(ClientAdmission.check(client(OLD), recoveredTwice, PlantedBugs.NONE))
                 .isEmpty();

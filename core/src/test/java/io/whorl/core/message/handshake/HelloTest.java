@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -63,10 +64,32 @@ class HelloTest {
                 9,
                 new Address("n" + node, 7701),
                 lineage,
-                previous);
+                previous,
+                ClusterLevel.LATEST,
+                true,
+                false,
+                0,
+                0,
+                false,
+                false);
     }
 
     private static Hello hello(String name, Optional<ClusterId> cluster, long node, long incarnation) {
-        return new Hello(name, cluster, new NodeId(node), incarnation, 0, new Address("n" + node, 7701));
+        return new Hello(
+                name,
+                cluster,
+                new NodeId(node),
+                incarnation,
+                0,
+                new Address("n" + node, 7701),
+                0,
+                Optional.empty(),
+                ClusterLevel.LATEST,
+                true,
+                false,
+                0,
+                0,
+                false,
+                false);
     }
 }

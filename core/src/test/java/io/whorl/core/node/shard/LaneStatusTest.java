@@ -26,7 +26,7 @@ class LaneStatusTest {
     }
 
     private static LaneStatus afterContact(boolean peerReported) {
-        RepairStatus repair = new RepairStatus(new ReplicaId(1, 0), PEER, 0, 5, peerReported, -1, false, false, 0, 0);
+        RepairStatus repair = new RepairStatus(new ReplicaId(1, 0), PEER, 0, 5, peerReported, false, false, 0, 0);
         return new LaneStatus(
                 0,
                 1,
@@ -36,7 +36,7 @@ class LaneStatusTest {
                 List.of(repair),
                 List.of(),
                 new TreeMap<>(Map.of(PEER, 0L)),
-                RegisterHealth.HEALTHY,
+                new RegisterHealth(List.of(), new TreeMap<>()),
                 Optional.empty());
     }
 }

@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,12 +123,12 @@ class PlacementTest {
         Ring ring = Placement.plan(members, 1_024, Optional.empty());
         NodeId down = members.get(3).id();
         TreeMap<NodeId, Integer> fallbackCounts = new TreeMap<>();
-        for (int partition : ring.partitionsOf(down, 3)) {
-            fallbackCounts.merge(ring.fallbacks(partition, 3).get(0), 1, Integer::sum);
+        for (int partition : partitionsOf(ring, down, 3)) {
+            fallbackCounts.merge(ring.preferenceList(partition).get(3), 1, Integer::sum);
         }
         assertThat(fallbackCounts).hasSize(9);
         assertThat(Collections.max(fallbackCounts.values()))
-                .isLessThan(ring.partitionsOf(down, 3).size() / 4);
+                .isLessThan(partitionsOf(ring, down, 3).size() / 4);
     }
 
     @Test
@@ -177,7 +178,7 @@ class PlacementTest {
         int moved = 0;
         for (int partition = 0; partition < before.partitions(); partition++) {
             for (NodeId node : after.primaries(partition, replicas)) {
-                moved += before.isPrimary(node, partition, replicas) ? 0 : 1;
+                moved += before.primaries(partition, replicas).contains(node) ? 0 : 1;
             }
         }
         return moved;
@@ -226,7 +227,7 @@ class PlacementTest {
             nonMembers.add(gone);
             Ring next = Placement.plan(members, ring.partitions(), Optional.of(ring));
             int minMoves =
-                    members.size() < 3 ? 0 : ring.partitionsOf(gone.id(), 3).size();
+                    members.size() < 3 ? 0 : partitionsOf(ring, gone.id(), 3).size();
             check(next, minMoves, "leaving " + before);
         }
 
@@ -240,5 +241,12 @@ class PlacementTest {
                     .isLessThanOrEqualTo(12 * minMoves + slack);
             ring = next;
         }
+    }
+
+    static List<Integer> partitionsOf(Ring ring, NodeId node, int replicas) {
+        return IntStream.range(0, ring.partitions())
+                .filter(partition -> ring.primaries(partition, replicas).contains(node))
+                .boxed()
+                .toList();
     }
 }

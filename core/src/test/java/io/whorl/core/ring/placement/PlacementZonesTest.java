@@ -125,8 +125,8 @@ class PlacementZonesTest {
         List<Member> members = inZones(8, "a", "b");
         Ring ring = Placement.plan(members, 64, Optional.empty());
         assertThat(members)
-                .allSatisfy(
-                        member -> assertThat(ring.partitionsOf(member.id(), 6)).hasSize(48));
+                .allSatisfy(member -> assertThat(PlacementTest.partitionsOf(ring, member.id(), 6))
+                        .hasSize(48));
     }
 
     @Test
@@ -251,7 +251,7 @@ class PlacementZonesTest {
             assertThat(Placement.violations(ring, members, n)).as(description).isEmpty();
             FairShares shares = FairShares.of(nodes, ZoneQuotas.of(nodes, n, PlantedBugs.NONE), ring.partitions());
             for (int node = 0; node < nodes.count(); node++) {
-                assertThat(ring.partitionsOf(nodes.id(node), n).size())
+                assertThat(PlacementTest.partitionsOf(ring, nodes.id(node), n).size())
                         .as(description)
                         .isBetween(shares.min(node), shares.max(node));
             }
@@ -276,7 +276,7 @@ class PlacementZonesTest {
         int moves = 0;
         for (int partition = 0; partition < to.partitions(); partition++) {
             for (NodeId node : to.primaries(partition, replicas)) {
-                moves += from.isPrimary(node, partition, replicas) ? 0 : 1;
+                moves += from.primaries(partition, replicas).contains(node) ? 0 : 1;
             }
         }
         return moves;

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.RetirementState;
 import io.whorl.core.ring.Ring;
 import io.whorl.core.ring.RingFixtures;
 import io.whorl.core.ring.VoterSelection;
@@ -157,6 +159,18 @@ class ClusterStateTest {
 
     private static ClusterState state(
             long epoch, List<Member> members, List<BucketDefinition> buckets, List<NodeId> voters, Ring ring) {
-        return new ClusterState(ID, 0, "shop", epoch, members, List.of(), buckets, Layout.stable(ring, 1), voters);
+        return new ClusterState(
+                ID,
+                0,
+                "shop",
+                epoch,
+                members,
+                List.of(),
+                buckets,
+                Layout.stable(ring, 1),
+                voters,
+                RetirementState.NONE,
+                ClusterLevel.FIRST,
+                0);
     }
 }

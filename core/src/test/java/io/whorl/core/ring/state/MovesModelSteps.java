@@ -1,5 +1,6 @@
 package io.whorl.core.ring.state;
 
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.FormerReplica;
 import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.Member;
@@ -7,6 +8,7 @@ import io.whorl.core.ring.Move;
 import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.ring.RetirementState;
 import io.whorl.core.ring.Ring;
 import io.whorl.core.ring.RingFixtures;
 import io.whorl.core.ring.state.ClusterChange.ChangeApplication;
@@ -346,6 +348,9 @@ final class MovesModelSteps {
                 state.removed(),
                 state.buckets(),
                 next,
-                state.voters()));
+                state.voters(),
+                RetirementState.NONE,
+                ClusterLevel.FIRST,
+                0));
     }
 }

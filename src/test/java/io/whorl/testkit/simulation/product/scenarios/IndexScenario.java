@@ -131,8 +131,12 @@ public final class IndexScenario implements Scenario {
         SimulatedHost lagging = random.pick(cluster.hosts());
         ClusterState state = lagging.node().state().orElseThrow();
         int partitions = state.ring().partitions();
-        List<Integer> owned =
-                state.ring().partitionsOf(lagging.id(), BucketOptions.defaults().replicas());
+        List<Integer> owned = IntStream.range(0, state.ring().partitions())
+                .filter(number -> state.ring()
+                        .primaries(number, BucketOptions.defaults().replicas())
+                        .contains(lagging.id()))
+                .boxed()
+                .toList();
         if (owned.isEmpty()) {
             return;
         }

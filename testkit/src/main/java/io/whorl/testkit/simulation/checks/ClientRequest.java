@@ -170,7 +170,7 @@ public final class ClientRequest {
     int requiredResponses(int members) {
         EffectiveQuorums slots = EffectiveQuorums.of(bucket.options(), members);
         if (quorum != 0) {
-            return slots.capped(quorum);
+            return Math.min(quorum, slots.count());
         }
         return kind == ClientRequestType.GET ? slots.readQuorum() : slots.writeQuorum();
     }

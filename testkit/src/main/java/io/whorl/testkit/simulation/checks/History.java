@@ -163,7 +163,8 @@ public final class History implements HostObserver {
         int minimum = request.requiredResponses(epochs.minMembers(request.bucket.number()));
         for (BucketOptions options : epochs.optionsOf(request.bucket.number())) {
             EffectiveQuorums slots = EffectiveQuorums.of(options, epochs.minMembers(request.bucket.number()));
-            minimum = Math.min(minimum, request.quorum == 0 ? slots.writeQuorum() : slots.capped(request.quorum));
+            minimum = Math.min(
+                    minimum, request.quorum == 0 ? slots.writeQuorum() : Math.min(request.quorum, slots.count()));
         }
         int sinceWrite = epochs.from(request.epoch).stream()
                 .flatMap(state -> request.slotsIn(state).stream())

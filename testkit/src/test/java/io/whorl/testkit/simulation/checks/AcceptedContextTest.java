@@ -55,7 +55,12 @@ class AcceptedContextTest {
         DotSet clientContext = DotSet.of(retiredDot).join(invented);
 
         assertThat(AcceptedContext.of(
-                        clientContext, replica, KEY, newDot, DotSet.of(readDot), batchWith(DotSet.ofRetired(retired))))
+                        clientContext,
+                        replica,
+                        KEY,
+                        newDot,
+                        DotSet.of(readDot),
+                        batchWith(DotSet.ofRetired(retired.latestNumber(), retired))))
                 .isEqualTo(DotSet.of(retiredDot));
     }
 }

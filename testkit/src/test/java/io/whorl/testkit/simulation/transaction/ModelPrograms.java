@@ -277,12 +277,13 @@ final class ModelPrograms {
     private static void resolve(
             ModelProcess process, RegisterAddress register, RegisterResult found, Consumer<RegisterResult> next) {
         if (found.attributes().intent()) {
-            IntentResolver.begin(
-                    process,
-                    register,
-                    found,
-                    NO_DEADLINE,
-                    StepReply.callback(reply -> resolve(process, register, reply.result(), next)));
+            new IntentResolver(
+                            process,
+                            register,
+                            found,
+                            NO_DEADLINE,
+                            StepReply.callback(reply -> resolve(process, register, reply.result(), next)))
+                    .begin();
         } else {
             next.accept(found);
         }

@@ -8,6 +8,7 @@ import io.whorl.core.message.handshake.HandshakeRejection;
 import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType;
 import io.whorl.core.message.handshake.Hello;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.spi.Transport.SendResult;
@@ -48,7 +49,22 @@ class SimulatedNetworkTest {
 
         @Override
         public Hello hello() {
-            return new Hello(cluster, Optional.empty(), id(), incarnation, 0, host.address());
+            return new Hello(
+                    cluster,
+                    Optional.empty(),
+                    id(),
+                    incarnation,
+                    0,
+                    host.address(),
+                    0,
+                    Optional.empty(),
+                    ClusterLevel.LATEST,
+                    true,
+                    false,
+                    0,
+                    0,
+                    false,
+                    false);
         }
 
         @Override

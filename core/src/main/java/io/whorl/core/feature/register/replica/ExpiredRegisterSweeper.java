@@ -1,11 +1,11 @@
 package io.whorl.core.feature.register.replica;
 
+import io.whorl.core.feature.register.GetPurpose;
 import io.whorl.core.feature.register.LocalRegisterScan;
 import io.whorl.core.feature.register.RegisterChange;
 import io.whorl.core.feature.register.RegisterCommand;
 import io.whorl.core.feature.register.RegisterContext;
 import io.whorl.core.feature.register.RegisterResult;
-import io.whorl.core.message.RegisterMessage.RegisterOperationType;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
@@ -82,7 +82,7 @@ final class ExpiredRegisterSweeper {
             return;
         }
         long deadline = context.now() + READ_TIMEOUT_NANOS;
-        RegisterCommand get = new RegisterCommand(id, key, RegisterOperationType.GET, 0, 1, null, false, deadline);
+        RegisterCommand get = RegisterCommand.get(id, key, GetPurpose.PLAIN, deadline);
         RegisterChange.begin(context, get, new Callback<>() {
             @Override
             public void onSuccess(RegisterResult result) {

@@ -13,8 +13,6 @@ import java.util.TreeMap;
  * @param unreadable the reason for each replica that has found unreadable data
  */
 public record RegisterHealth(List<ReplicaId> lost, SortedMap<ReplicaId, String> unreadable) {
-    /** No replica needs an operator. */
-    public static final RegisterHealth HEALTHY = new RegisterHealth(List.of(), new TreeMap<>());
 
     public RegisterHealth {
         lost = List.copyOf(lost);

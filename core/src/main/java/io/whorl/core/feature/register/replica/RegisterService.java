@@ -8,6 +8,7 @@ import io.whorl.core.coordinate.ForwardWindow.ForwardStatus;
 import io.whorl.core.feature.register.RegisterChange;
 import io.whorl.core.feature.register.RegisterCommand;
 import io.whorl.core.feature.register.RegisterContext;
+import io.whorl.core.feature.register.RegisterOperation;
 import io.whorl.core.feature.register.RegisterPage;
 import io.whorl.core.feature.register.RegisterRange;
 import io.whorl.core.feature.register.RegisterResult;
@@ -20,6 +21,7 @@ import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
 import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;
 import io.whorl.core.message.RegisterMessage.RegisterWriterStatus;
+import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
@@ -185,11 +187,6 @@ public final class RegisterService {
         ResolvingOperation.begin(context, command, waiting);
     }
 
-    /** Starts a step of a transaction, whose result may be an intent. The callback is not called if the node stops. */
-    public void beginUnresolved(RegisterCommand command, Callback<RegisterResult> callback) {
-        ResolvingOperation.beginUnresolved(context, command, callback);
-    }
-
     /** Looks for expiring values in the replicas that an earlier incarnation has stored. */
     public void findStoredExpiries() {
         partitions.keySet().forEach(expiry::addUnknown);
@@ -287,8 +284,9 @@ public final class RegisterService {
         if (settledEpoch == null || settledEpoch != 0 && settledEpoch != slotsEpoch) {
             settled.put(id, 0L);
             long deadline = context.now() + SETTLE_TIMEOUT_NANOS;
-            RegisterCommand command = new RegisterCommand(
-                    id, new byte[0], RegisterOperationType.SETTLE, slotsEpoch, 1, null, false, deadline);
+            RegisterOperation settle =
+                    new RegisterOperation(new byte[0], RegisterOperationType.SETTLE, slotsEpoch, 1, null, false);
+            RegisterCommand command = settle.toCommand(id, deadline, RegisterAttributes.NONE);
             RegisterChange.begin(
                     context,
                     command,

@@ -108,11 +108,8 @@ final class RegisterSweep {
         ListedRegister newest = copies.newest();
         for (NodeId replicaNode : responses.keySet()) {
             ListedRegister copy = copies.byNode.get(replicaNode);
-            boolean same = copy != null
-                    && copy.version() == newest.version()
-                    && copy.term().equals(newest.term());
             boolean incoming = writer.slots().incomingNodes().contains(replicaNode);
-            if (!same || incoming && !copy.term().equals(writer.term())) {
+            if (!newest.isSameAs(copy) || incoming && !copy.term().equals(writer.term())) {
                 return true;
             }
         }
@@ -127,10 +124,7 @@ final class RegisterSweep {
         if (bugs.has(PlantedBug.REMOVAL_FORGOTTEN_EARLY)) {
             needed = needed / 2 + 1;
         }
-        long same = copies.byNode.values().stream()
-                .filter(copy ->
-                        copy.version() == newest.version() && copy.term().equals(newest.term()))
-                .count();
+        long same = copies.byNode.values().stream().filter(newest::isSameAs).count();
         return newest.removed() && writer.slots().areAllComplete() && same >= needed;
     }
 
