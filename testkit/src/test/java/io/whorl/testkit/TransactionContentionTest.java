@@ -254,6 +254,30 @@ class TransactionContentionTest {
         });
     }
 
+    @Test
+    void a_second_run_reserves_all_registers_that_it_changes_with_its_first_read() {
+        run(() -> {
+            Registers<String, Long> accounts = accounts(cluster.node(0));
+            AtomicLong runs = new AtomicLong();
+
+            cluster.node(0).transact(tx -> {
+                tx.get(accounts, "alice");
+                if (runs.incrementAndGet() == 1) {
+                    accounts.update("alice", old -> 7L);
+                } else {
+                    assertThatThrownBy(
+                                    () -> accounts.with(Duration.ofMillis(500)).update("bob", old -> 7L))
+                            .hasMessageContaining("have reserved the register");
+                }
+                return move(tx, accounts, "alice", "bob", 1);
+            });
+
+            assertThat(runs).hasValue(2);
+            assertThat(balance(cluster.node(0), "alice")).isEqualTo(6);
+            assertThat(balance(cluster.node(0), "bob")).isEqualTo(1);
+        });
+    }
+
     private Void think(Duration time) {
         try {
             world.sleep(time);

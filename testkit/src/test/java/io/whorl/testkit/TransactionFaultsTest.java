@@ -19,6 +19,7 @@ import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
+import io.whorl.core.message.RegisterMessage.RegisterWriterRequest;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.StorageEngine;
@@ -135,6 +136,25 @@ class TransactionFaultsTest {
                     boolean mark) {
                 // Only sends are of interest.
             }
+        });
+    }
+
+    @Test
+    void a_coordinator_needs_no_other_node_as_the_writer_of_its_records() {
+        run(() -> {
+            Set<String> forwardedKeys = new TreeSet<>();
+            onSend((sender, message) -> {
+                if (message instanceof RegisterWriterRequest request) {
+                    forwardedKeys.add(new String(request.key(), StandardCharsets.UTF_8));
+                }
+            });
+
+            for (int i = 0; i < 9; i++) {
+                transfer(cluster.node(i % 3), "alice", "bob", 1);
+                world.sleep(Duration.ofSeconds(1));
+            }
+
+            assertThat(forwardedKeys).containsExactly("alice", "bob");
         });
     }
 

@@ -36,6 +36,9 @@ final class ScriptedRegisterHost implements RegisterContext {
 
     boolean holdsSyncs;
 
+    /** True if the other nodes find this one unreachable. */
+    boolean isDown;
+
     private final NodeId self;
     private final TestWorld world;
     private final Map<NodeId, ScriptedRegisterHost> network;
@@ -115,7 +118,7 @@ final class ScriptedRegisterHost implements RegisterContext {
 
     @Override
     public boolean isReachable(NodeId node) {
-        return true;
+        return !network.get(node).isDown;
     }
 
     @Override

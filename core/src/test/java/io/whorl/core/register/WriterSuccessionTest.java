@@ -3,6 +3,9 @@ package io.whorl.core.register;
 import static io.whorl.core.register.ScriptedRegisterHost.PARTITION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.feature.register.GetPurpose;
+import io.whorl.core.feature.register.RegisterOperation;
+import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.feature.register.RegisterSlots;
 import io.whorl.core.feature.register.RegisterSlots.RegisterSlot;
 import io.whorl.core.feature.register.RegisterSlots.SlotStatus;
@@ -13,6 +16,7 @@ import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;
 import io.whorl.core.message.RegisterMessage.RegisterWriterStatus;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.Term;
+import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.store.StoredRegisters;
 import io.whorl.core.testing.TestWorld;
@@ -21,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -185,6 +190,53 @@ class WriterSuccessionTest {
         assertThat(status(settle(epoch))).contains(RegisterWriterStatus.STANDS);
         assertThat(new StoredRegisters(first.storage(), PARTITION).promise().complete())
                 .isTrue();
+    }
+
+    @Test
+    void an_operation_whose_writer_dies_goes_to_the_same_successor_as_new_operations() {
+        first.losesMessages = true;
+        CompletableFuture<RegisterResult> put = call(putOperation());
+        first.isDown = true;
+        world.run(100);
+
+        assertThat(put).isCompleted();
+        assertThat(termsOf(second)).isNotEmpty();
+        assertThat(termsOf(third)).isEmpty();
+    }
+
+    @Test
+    void a_get_that_waits_for_a_reservation_follows_the_writer() {
+        long reserve = GetPurpose.RESERVE_TO_CHANGE.code() + 1;
+        assertThat(call(getOperation(reserve, 1))).isCompleted();
+        CompletableFuture<RegisterResult> younger = call(getOperation(reserve, 2));
+        assertThat(younger).isNotDone();
+
+        changeSlots(slot(second), slot(third));
+        call(getOperation(GetPurpose.RELEASE.code(), 1));
+
+        assertThat(younger).isCompleted();
+    }
+
+    private static RegisterOperation putOperation() {
+        return new RegisterOperation(
+                WorldNode.bytes("a"), RegisterOperationType.PUT_IF_ABSENT, 0, 1, WorldNode.bytes("value"), false);
+    }
+
+    private static RegisterOperation getOperation(long purpose, long priority) {
+        return new RegisterOperation(WorldNode.bytes("a"), RegisterOperationType.GET, purpose, 1, null, false)
+                .withPriority(priority);
+    }
+
+    /** Begins an operation on the node without a slot, and lets a tenth of a reservation's lease pass. */
+    private CompletableFuture<RegisterResult> call(RegisterOperation operation) {
+        CompletableFuture<RegisterResult> result = new CompletableFuture<>();
+        incoming.service.begin(
+                operation.toCommand(PARTITION, world.now() + WorldNode.TIMEOUT, RegisterAttributes.NONE),
+                Callback.of(
+                        result::complete,
+                        failure -> result.completeExceptionally(new AssertionError(failure.detail()))));
+        world.run(100);
+        return result;
     }
 
     private static RegisterSlot slot(ScriptedRegisterHost... owners) {

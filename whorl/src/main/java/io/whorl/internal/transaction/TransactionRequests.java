@@ -111,8 +111,7 @@ final class TransactionRequests implements AutoCloseable {
         if (reservations == null) {
             results = get(registers, register -> plainGet(register, GetPurpose.NEEDS_BOUND));
         } else {
-            reservations.add(registers);
-            results = get(registers, reservations::reservingGet);
+            results = reservations.read(registers, unread -> get(unread, reservations::reservingGet));
         }
         for (int i = 0; i < registers.size(); i++) {
             registers.get(i).onRead(results.get(i));

@@ -3,11 +3,16 @@ package io.whorl.internal.transaction;
 import io.whorl.core.feature.register.GetPurpose;
 import io.whorl.core.feature.register.RegisterOperation;
 import io.whorl.core.feature.register.RegisterReservations;
+import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.feature.transaction.RegisterAddress;
 import io.whorl.internal.request.RequestDispatcher;
 import io.whorl.internal.request.ReservationRenewer;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -24,7 +29,10 @@ final class TransactionReservations {
     private final ReservationRenewer renewer;
 
     /** The registers that the last run has tried to change. */
-    private Set<RegisterAddress> changed = Set.of();
+    private final Map<RegisterAddress, UsedRegister> changed = new TreeMap<>();
+
+    /** The states of those registers, from the current run's first read of one of them. */
+    private final Map<RegisterAddress, RegisterResult> readAhead = new TreeMap<>();
 
     private long unrenewedMillis;
 
@@ -42,23 +50,44 @@ final class TransactionReservations {
 
     /** Expects the next run to resemble one that has failed, and releases the registers that it has not used. */
     void onConflict(List<UsedRegister> used, long attemptNanos, long bodyNanos) {
-        changed = used.stream()
-                .filter(UsedRegister::isChanged)
-                .map(UsedRegister::address)
-                .collect(Collectors.toSet());
+        readAhead.clear();
+        changed.clear();
+        used.stream().filter(UsedRegister::isChanged).forEach(register -> changed.put(register.address(), register));
         // An older writer would hold back the plain change that commits a transaction on one register.
         unrenewedMillis = used.size() == 1 ? 1 : Math.max(MIN_UNRENEWED_MILLIS, 4 * attemptNanos / 1_000_000);
         maxIdleNanos = ReservationRenewer.RENEWAL_NANOS + 2 * bodyNanos;
         renewer.retain(used.stream().map(UsedRegister::address).toList());
     }
 
-    /** Records that the caller is about to send {@linkplain #reservingGet gets} for the registers. */
-    void add(List<UsedRegister> registers) {
-        renewer.add(registers.stream().collect(Collectors.toMap(UsedRegister::address, UsedRegister::bucket)));
+    /**
+     * Reserves and reads registers. Those that the last run has changed are reserved all at once. While the transaction waits for
+     * the first one, younger rivals would otherwise prepare the others, and it would have to wait for their rollbacks.
+     *
+     * @param send sends the {@linkplain #reservingGet gets}, and returns their results in the same order
+     */
+    List<RegisterResult> read(List<UsedRegister> registers, Function<List<UsedRegister>, List<RegisterResult>> send) {
+        Map<RegisterAddress, UsedRegister> unread = new TreeMap<>();
+        registers.forEach(register -> unread.put(register.address(), register));
+        if (!Collections.disjoint(changed.keySet(), unread.keySet())) {
+            changed.forEach(unread::putIfAbsent);
+        }
+        unread.keySet().removeIf(readAhead::containsKey);
+        renewer.add(unread.values().stream().collect(Collectors.toMap(UsedRegister::address, UsedRegister::bucket)));
+
+        Map<RegisterAddress, RegisterResult> others = new TreeMap<>();
+        Iterator<RegisterResult> results =
+                send.apply(List.copyOf(unread.values())).iterator();
+        for (RegisterAddress address : unread.keySet()) {
+            (changed.containsKey(address) ? readAhead : others).put(address, results.next());
+        }
+        return registers.stream()
+                .map(UsedRegister::address)
+                .map(address -> readAhead.getOrDefault(address, others.get(address)))
+                .toList();
     }
 
     RegisterOperation reservingGet(UsedRegister register) {
-        boolean changes = register.isChanged() || changed.contains(register.address());
+        boolean changes = register.isChanged() || changed.containsKey(register.address());
         RegisterOperation get = renewer.get(
                 register.key(),
                 changes ? GetPurpose.RESERVE_TO_CHANGE.code() + unrenewedMillis : GetPurpose.RESERVE_TO_READ.code());

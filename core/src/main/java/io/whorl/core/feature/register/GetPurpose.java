@@ -45,6 +45,11 @@ public enum GetPurpose {
         return code;
     }
 
+    /** Returns true if the get reserves its register, and so may have to wait for a rival. */
+    boolean reserves() {
+        return this == RESERVE_TO_READ || this == RESERVE_TO_CHANGE;
+    }
+
     /** Returns true if the get only extends or ends a reservation. */
     boolean maintainsReservation() {
         return this == RENEW || this == RELEASE;

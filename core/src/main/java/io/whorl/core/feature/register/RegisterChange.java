@@ -112,27 +112,32 @@ public final class RegisterChange implements RegisterRequestTable.ResponseListen
     private void send() {
         retryDue = false;
         sentAt = context.now();
-        Optional<RegisterSlots> slots = context.slots(command.replicaId());
-        if (slots.isEmpty()) {
+        if (context.slots(command.replicaId()).isEmpty()) {
             fail(RequestFailures.bucketMismatch("the bucket of these registers was dropped with all its data"));
             return;
         }
-        List<NodeId> reachable = slots.get().completeNodes().stream()
-                .filter(context::isReachable)
-                .toList();
-        // A replica that has not responded in time may be paused. The next replica then becomes the writer.
-        List<NodeId> candidates = context.leaders(
-                prefer(prefer(reachable, node -> !unableReplicas.contains(node)), context::isResponsive));
+        List<NodeId> candidates = candidates();
         if (candidates.isEmpty()) {
             retryDue = true;
             lastRejection = "no node with a complete replica is reachable";
             return;
         }
-        writer = candidates.get(failedAttempts % candidates.size());
+        writer = choose(candidates);
         wasWriterSilent = context.isSilent(writer);
         long number = context.requests().add(this);
         attempts.add(number);
         context.sendToWriter(writer, command.toRequest(number, sentAt), command.deadlineNanos());
+    }
+
+    /** Returns the nodes that should be the writer, in order of preference. */
+    private List<NodeId> candidates() {
+        List<NodeId> reachable =
+                context.slots(command.replicaId()).map(RegisterSlots::completeNodes).orElse(List.of()).stream()
+                        .filter(context::isReachable)
+                        .toList();
+        // A replica that has not responded in time may be paused. The next replica then becomes the writer.
+        return context.leaders(
+                prefer(prefer(reachable, node -> !unableReplicas.contains(node)), context::isResponsive));
     }
 
     /** Returns the preferred nodes, or all if none is preferred. */
@@ -154,9 +159,25 @@ public final class RegisterChange implements RegisterRequestTable.ResponseListen
         } else if (now - sentAt >= ATTEMPT_TIMEOUT_NANOS
                 || !context.isReachable(writer)
                 || now - sentAt >= UNRESPONSIVE_ATTEMPT_TIMEOUT_NANOS && context.isUnresponsive(writer)) {
-            failedAttempts++;
+            // Skipping the successor of a writer that has dropped out would make two nodes compete for the term.
+            if (candidates().contains(writer)) {
+                failedAttempts++;
+            }
+            send();
+        } else if (command.purpose().reserves() && hasWriterChanged()) {
+            // The rival's release goes to the new writer, so the former one would hold this get until the lease ends.
+            forgetAttempts();
             send();
         }
+    }
+
+    private boolean hasWriterChanged() {
+        List<NodeId> candidates = candidates();
+        return !candidates.isEmpty() && !choose(candidates).equals(writer);
+    }
+
+    private NodeId choose(List<NodeId> candidates) {
+        return candidates.get(failedAttempts % candidates.size());
     }
 
     private void expire() {
@@ -294,8 +315,7 @@ public final class RegisterChange implements RegisterRequestTable.ResponseListen
      * after the deadline, because the caller's own retry may have reported the put as not applied by then.
      */
     private void raiseBound(long removalVersion) {
-        attempts.forEach(context.requests()::remove);
-        attempts.clear();
+        forgetAttempts();
         command = command.withExpected(removalVersion);
         lastRejection = "the register was removed meanwhile";
         retryDue = true;
@@ -315,6 +335,11 @@ public final class RegisterChange implements RegisterRequestTable.ResponseListen
     private void end() {
         ended = true;
         context.requests().remove(tickNumber);
+        forgetAttempts();
+    }
+
+    private void forgetAttempts() {
         attempts.forEach(context.requests()::remove);
+        attempts.clear();
     }
 }

@@ -77,8 +77,7 @@ public record RegisterOperation(
 
     /** Returns true if this is a get that reserves its register. */
     public boolean reserves() {
-        GetPurpose purpose = GetPurpose.of(type, expected);
-        return purpose == GetPurpose.RESERVE_TO_READ || purpose == GetPurpose.RESERVE_TO_CHANGE;
+        return GetPurpose.of(type, expected).reserves();
     }
 
     /** Returns this reserving get as that of a caller that writes nothing, whose reservation soon yields to writers. */

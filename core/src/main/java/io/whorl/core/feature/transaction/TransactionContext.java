@@ -45,6 +45,9 @@ public interface TransactionContext {
     /** Returns true if a majority of the register's replicas seems to respond. */
     boolean isAvailable(RegisterAddress register);
 
+    /** Returns true if this node is the register's writer, and no replica of the register is being copied to another node. */
+    boolean isWrittenLocally(RegisterAddress register);
+
     /** Returns true if every member closes the {@link SpareGates} for a backup, so that a coordinator may rely on them. */
     boolean hasSpareGates();
 

@@ -56,8 +56,11 @@ public final class TransactionCoordinator {
     /** A longer series of prepares would be aborted by the callers that wait for it. */
     private static final int MAX_PREPARE_ROUNDS = 4;
 
-    /** How many ids the coordinator tries, to find one whose partition has a majority. */
-    private static final int MAX_ID_DRAWS = 32;
+    /** How many ids the coordinator tries, to find one whose partition it writes itself. */
+    private static final int MAX_LOCAL_ID_DRAWS = 32;
+
+    /** How many ids the coordinator tries in all, to find one whose partition has a majority. */
+    private static final int MAX_ID_DRAWS = MAX_LOCAL_ID_DRAWS + 32;
 
     /** More than a partition changes in a millisecond, so its versions do not run ahead of the time. */
     private static final long VERSIONS_PER_MILLI = 1_024;
@@ -121,6 +124,10 @@ public final class TransactionCoordinator {
         this.gate = RegisterAddress.of(recordBucket, TransactionBucket.gateKey());
     }
 
+    /**
+     * Prefers a record that this node writes. Any other writer may be slow or paused, as a node that has just joined often is,
+     * and all rivals of the transaction would wait with it.
+     */
     private static RegisterAddress chooseRecord(TransactionContext context, long recordBucket) {
         for (int draws = 1; ; draws++) {
             byte[] id = new ByteWriter(TransactionRecord.ID_BYTES)
@@ -128,7 +135,8 @@ public final class TransactionCoordinator {
                     .i64(context.randomLong())
                     .toByteArray();
             RegisterAddress address = RegisterAddress.of(recordBucket, id);
-            if (draws == MAX_ID_DRAWS || context.isAvailable(address)) {
+            boolean isCandidate = draws > MAX_LOCAL_ID_DRAWS || context.isWrittenLocally(address);
+            if (draws == MAX_ID_DRAWS || isCandidate && context.isAvailable(address)) {
                 return address;
             }
         }

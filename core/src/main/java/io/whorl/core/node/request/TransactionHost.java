@@ -256,11 +256,23 @@ final class TransactionHost implements TransactionContext {
 
     @Override
     public boolean isAvailable(RegisterAddress register) {
-        ClusterState state = context.newestState();
-        return state.bucket(register.bucket())
-                .map(bucket -> RegisterSlots.of(state, bucket, partitionOf(register, bucket, state)))
+        return slotsOf(register)
                 .filter(slots -> slots.isMajority(registers::isResponsive))
                 .isPresent();
+    }
+
+    @Override
+    public boolean isWrittenLocally(RegisterAddress register) {
+        return slotsOf(register)
+                .filter(slots -> slots.incomingNodes().isEmpty()
+                        && registers.leaders(slots.completeNodes()).indexOf(context.id()) == 0)
+                .isPresent();
+    }
+
+    private Optional<RegisterSlots> slotsOf(RegisterAddress register) {
+        ClusterState state = context.newestState();
+        return state.bucket(register.bucket())
+                .map(bucket -> RegisterSlots.of(state, bucket, partitionOf(register, bucket, state)));
     }
 
     @Override

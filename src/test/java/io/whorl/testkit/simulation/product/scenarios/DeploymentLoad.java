@@ -3,6 +3,7 @@ package io.whorl.testkit.simulation.product.scenarios;
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.Held;
 import io.whorl.api.Lock;
 import io.whorl.api.Registers;
 import io.whorl.api.WhorlException;
@@ -25,6 +26,7 @@ final class DeploymentLoad {
     private final WriteLedger puts;
     private final WriteLedger updates;
     private final WriteLedger transactions;
+    private final WriteLedger appends;
     private final SplitMixRandom random;
 
     /** A call that has begun after this time must succeed. */
@@ -37,6 +39,7 @@ final class DeploymentLoad {
         this.puts = new WriteLedger(world, "puts");
         this.updates = new WriteLedger(world, "updates");
         this.transactions = new WriteLedger(world, "transactions");
+        this.appends = new WriteLedger(world, "appends");
         this.random = world.random("load");
         put(whorl);
         update(whorl);
@@ -55,8 +58,8 @@ final class DeploymentLoad {
     /** Makes calls until the load stops, or the instance gets no more traffic. */
     void run(BucketOperations whorl, SimulatedPlatform platform, BooleanSupplier hasTraffic)
             throws InterruptedException {
-        List<Consumer<BucketOperations>> calls =
-                List.of(this::put, this::put, this::read, this::update, this::transact, this::lock);
+        List<Consumer<BucketOperations>> calls = List.of(
+                this::put, this::put, this::read, this::update, this::transact, this::appendToSharedPair, this::lock);
         while (!isStopping && hasTraffic.getAsBoolean()) {
             long begunAt = world.now();
             try {
@@ -82,7 +85,17 @@ final class DeploymentLoad {
         Registers<String, String> pairs = pairs(whorl);
         BitSet left = found(transactions, key -> pairs.get("left-" + key).isPresent());
         BitSet right = found(transactions, key -> pairs.get("right-" + key).isPresent());
-        transactions.checkFinal(left);
+        checkBothSides(transactions, left, right);
+        checkBothSides(appends, appended(pairs, "left"), appended(pairs, "right"));
+    }
+
+    private BitSet appended(Registers<String, String> pairs, String side) {
+        return found(
+                appends, List.of(pairs.get(side).map(Held::value).orElse("").split(" "))::contains);
+    }
+
+    private void checkBothSides(WriteLedger ledger, BitSet left, BitSet right) {
+        ledger.checkFinal(left);
         if (!left.equals(right)) {
             world.fail(
                     Checker.NOT_LINEARIZABLE,
@@ -113,6 +126,20 @@ final class DeploymentLoad {
                 key -> whorl.transact(transaction -> {
                     transaction.put(pairs, "left-" + key, "value");
                     transaction.put(pairs, "right-" + key, "value");
+                    return null;
+                }));
+    }
+
+    /** All callers compete for these two registers. */
+    private void appendToSharedPair(BucketOperations whorl) {
+        Registers<String, String> pairs = pairs(whorl);
+        write(
+                appends,
+                item -> whorl.transact(transaction -> {
+                    for (String side : List.of("left", "right")) {
+                        transaction.put(
+                                pairs, side, transaction.get(pairs, side).orElse("") + " " + item);
+                    }
                     return null;
                 }));
     }

@@ -181,6 +181,11 @@ final class ModelProcess implements TransactionContext {
     }
 
     @Override
+    public boolean isWrittenLocally(RegisterAddress register) {
+        return true;
+    }
+
+    @Override
     public boolean isAvailable(RegisterAddress register) {
         return reachesGate || !register.equals(GATE);
     }
