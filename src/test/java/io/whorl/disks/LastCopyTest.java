@@ -11,6 +11,7 @@ import io.whorl.storage.ClosedDirectory;
 import io.whorl.storage.directory.DamageMarker;
 import io.whorl.support.Waits;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -171,6 +172,37 @@ class LastCopyTest {
                     "the quarantine",
                     () -> assertThat(cluster.node(0).status().inDoubt()).isNotEmpty());
             cluster.start(1);
+            assertRecovers(cluster);
+        }
+    }
+
+    @Test
+    void a_write_whose_copies_are_all_damaged_is_reported_as_lost() throws Exception {
+        try (DiskCluster cluster = new DiskCluster(root)) {
+            fill(cluster);
+            cluster.stop(2);
+            cluster.eventually("a put", () -> bucket(cluster.node(0)).put(KEYS, value(KEYS)));
+            String part = new String(value(KEYS), 2_000, 32, StandardCharsets.ISO_8859_1);
+            for (int node = 0; node < 2; node++) {
+                cluster.stop(node);
+                Path table = largestTable(cluster.directory(node));
+                FileDamage.OVERWRITTEN.inflict(
+                        table,
+                        Files.readString(table, StandardCharsets.ISO_8859_1).indexOf(part));
+            }
+            IntStream.of(0, 1, 2).forEach(cluster::start);
+
+            cluster.eventually("the report", () -> {
+                assertThat(bucket(cluster.node(2)).get(KEYS)).isEmpty();
+                assertThat(cluster.nodes())
+                        .allMatch(node -> node.status().inDoubt().isEmpty()
+                                && node.status().lost().size() == 1);
+            });
+            cluster.eventually("the acceptance", () -> {
+                cluster.node(2).acceptLoss("values", OptionalInt.empty());
+                cluster.deleteDamagedFiles();
+                cluster.assertHealthy();
+            });
             assertRecovers(cluster);
         }
     }

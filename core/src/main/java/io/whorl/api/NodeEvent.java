@@ -69,7 +69,7 @@ public sealed interface NodeEvent {
     record ReplicaInDoubt(String bucket, int partition, String reason) implements NodeEvent {}
 
     /**
-     * Data is lost, because its last copy was on a member that was removed or replaced. Reads of these keys find
+     * Data is lost, because its last copy was damaged, or on a removed or replaced member. Reads of these keys find
      * nothing. Every node emits this event, and is unhealthy until an operator accepts the loss with
      * {@code Whorl.acceptLoss}.
      */

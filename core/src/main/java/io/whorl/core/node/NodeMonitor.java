@@ -175,7 +175,7 @@ public final class NodeMonitor {
         return context.ports().storage().purgeObstacle();
     }
 
-    /** Returns the data whose last copy was on a removed member, unless an operator has accepted the loss. */
+    /** Returns the data whose last copy was damaged or on a removed member, unless an operator has accepted the loss. */
     public List<DataLoss> dataLosses() {
         return cluster.losses().all();
     }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,7 @@ public final class ReplicaRecovery {
     private final ReplicaContext shard;
     private final AntiEntropy antiEntropy;
     private final StorageEngine storage;
+    private final Predicate<ReplicaId> reportLoss;
     private final Map<ReplicaId, Replica> replicas = new TreeMap<>();
     private final Map<ReplicaId, RecoveryProgress> recoveries = new TreeMap<>();
 
@@ -64,10 +66,13 @@ public final class ReplicaRecovery {
         }
     }
 
-    public ReplicaRecovery(ReplicaContext shard, AntiEntropy antiEntropy, StorageEngine storage) {
+    /** @param reportLoss reports that a partition has lost writes, and returns true once that is recorded */
+    public ReplicaRecovery(
+            ReplicaContext shard, AntiEntropy antiEntropy, StorageEngine storage, Predicate<ReplicaId> reportLoss) {
         this.shard = shard;
         this.antiEntropy = antiEntropy;
         this.storage = storage;
+        this.reportLoss = reportLoss;
     }
 
     /** Adds an opened replica, and starts its recovery if it is behind. */
@@ -239,10 +244,19 @@ public final class ReplicaRecovery {
         if ((enough || hasToHandOver(replica)) && settle(replica)) {
             scheduleStep(recovery);
         } else if (enough) {
-            finish(recovery);
+            if (!hasLostWrites(recovery) || reportLoss.test(replica.id())) {
+                finish(recovery);
+            }
         } else if (recovery.hasWaitedForOtherZones && hasMajorityOfZone(recovery)) {
             replica.markCaughtUpWithZone();
         }
+    }
+
+    /** Writes that no peer has sent back will read as absent, which only a bounded bucket permits. */
+    private static boolean hasLostWrites(RecoveryProgress recovery) {
+        return !recovery.lossAccepted
+                && recovery.replica.bucket().options().maxBytes().isEmpty()
+                && recovery.replica.maintenance().lacksFormerDots();
     }
 
     /** A salvage removes what it cannot read, which must not happen to the only copy. */

@@ -89,6 +89,11 @@ public final class ReplicaMaintenance {
         return healthTracker.isRefilled(store.seen());
     }
 
+    /** See {@link HealthTracker#lacksFormerDots}. */
+    public boolean lacksFormerDots() {
+        return healthTracker.lacksFormerDots(store.seen());
+    }
+
     void markBehind(String reason) {
         steps.run(() -> {
             healthTracker.markBehind(reason);

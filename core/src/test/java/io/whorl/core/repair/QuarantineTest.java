@@ -283,6 +283,31 @@ class QuarantineTest {
         assertHealthy();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void two_damaged_replicas_report_a_loss_if_both_have_lost_a_write_that_the_third_has_missed(boolean isSameKey) {
+        start(BucketOptions.defaults());
+        nodes.get(2).kill();
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(nodes.get(0).put(bucket, "new" + i, "v").failure).isNull();
+        }
+        corruptKey(nodes.get(0), "new0");
+        for (int i = isSameKey ? 0 : 1; i < KEYS; i++) {
+            corruptKey(nodes.get(1), "new" + i);
+        }
+        nodes.get(2).start();
+        settle();
+
+        for (WorldNode node : nodes) {
+            assertThat(node.values(bucket, "new0", 2)).hasSize(isSameKey ? 0 : 1);
+            assertThat(node.node.monitor().dataLosses()).hasSize(isSameKey ? 1 : 0);
+        }
+        nodes.get(2).node.changeSubmitter().acceptLoss(bucket, OptionalInt.empty(), count -> {});
+        settle();
+        assertThat(nodes).allMatch(node -> node.node.monitor().dataLosses().isEmpty());
+        assertThat(nodes.get(1).values(bucket, "new1", 3)).containsExactly("v");
+    }
+
     @Test
     void a_corrupt_seen_set_or_dot_log_loses_nothing() {
         for (int seed = 0; seed < 12; seed++) {
@@ -441,6 +466,7 @@ class QuarantineTest {
                         .isEqualTo(expected(i));
             }
             assertThat(node.replicas()).noneMatch(ReplicaSnapshot::quarantined);
+            assertThat(node.node.monitor().dataLosses()).isEmpty();
             assertThat(node.storage.entries(Space.META).keySet()).noneMatch(key -> key.bytes()[0] == 'd');
         }
         assertThat(views(nodes.get(1))).isEqualTo(views(nodes.get(0)));

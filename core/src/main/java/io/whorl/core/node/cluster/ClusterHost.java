@@ -211,4 +211,13 @@ public final class ClusterHost implements ClusterLink {
     public boolean isLost(ReplicaId id) {
         return losses.isLost(id);
     }
+
+    @Override
+    public boolean reportLoss(ReplicaId id) {
+        if (isLost(id)) {
+            return true;
+        }
+        context.ports().cluster().execute(() -> context.runGuarded(() -> losses.onWritesLost(id)));
+        return false;
+    }
 }

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports the data that is lost when a removed member had the last copy. The node that receives the request for a
- * change warns before the change is applied, and every node reports the loss afterwards. Runs on the cluster lane,
+ * Reports the data that is lost when a removed member or a damaged replica had the last copy. The node that receives the
+ * request for a change warns before the change is applied, and every node reports the loss afterwards. Runs on the cluster lane,
  * unless a method says otherwise.
  *
  * <p>The cluster state shows a loss only until the slots have been rebuilt, which takes a moment if there is nothing to
@@ -276,6 +276,18 @@ public final class DataLossReporter {
             }
         }
         store.onStateChanged(newer);
+    }
+
+    /** Records that no peer could restore some writes of a damaged replica of this node. */
+    void onWritesLost(ReplicaId id) {
+        ClusterState state = context.newestState();
+        state.bucket(id.bucket()).filter(bucket -> !isLost(id)).ifPresent(bucket -> {
+            KnownLoss loss = new KnownLoss(id.bucket(), List.of(context.id()), List.of(id.partition()), List.of(), 0);
+            if (store.merge(loss)) {
+                store.onStateChanged(state);
+                report(DataLossStore.toDataLoss(bucket, loss));
+            }
+        });
     }
 
     /** Sends the unaccepted losses to a member that has probed this node, as members do at once when they connect. */

@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records the partitions whose last copy was on a removed member, and which of these losses an operator has accepted.
+ * Records the partitions whose last copy was damaged or on a removed member, and which losses an operator has accepted.
  * The record is stored on disk, so that a restart does not hide a loss. Modified on the cluster lane; {@link #all} and
  * {@link #isLost} can be called on any thread.
  *

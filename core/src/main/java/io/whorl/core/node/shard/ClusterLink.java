@@ -23,4 +23,7 @@ public interface ClusterLink {
 
     /** Returns true if the partition has lost its last replica, and no operator has accepted that. Callable on any thread. */
     boolean isLost(ReplicaId id);
+
+    /** Reports that damage has cost a partition writes, and returns true once {@link #isLost} does. Callable on any thread. */
+    boolean reportLoss(ReplicaId id);
 }

@@ -206,7 +206,7 @@ public final class Shard {
         antiEntropy = new AntiEntropy(context, requestIds, repair);
         SweepScheduler sweeps =
                 SweepScheduler.attach(context, antiEntropy, nodeContext.diskSpace()::isMemoryNearlyFull);
-        recovery = new ReplicaRecovery(context, antiEntropy, storage);
+        recovery = new ReplicaRecovery(context, antiEntropy, storage, cluster::reportLoss);
         roster = new ReplicaRoster(
                 nodeContext, context, ownsPartition, replicas, directReads, antiEntropy, recovery, retirement);
         evictor = new Evictor(context, index, services.bucketUsages());

@@ -65,6 +65,11 @@ public final class HealthTracker {
                 && formerSeen.filter(seen::containsAll).isPresent();
     }
 
+    /** Returns true if the replica is salvaged, and its seen-set is known to lack a dot that it had before. */
+    public boolean lacksFormerDots(DotSet seen) {
+        return health() == ReplicaHealth.SALVAGED && formerSeen.isPresent() && !isRefilled(seen);
+    }
+
     public ReplicaHealth health() {
         return mark == null ? ReplicaHealth.HEALTHY : mark.health();
     }
