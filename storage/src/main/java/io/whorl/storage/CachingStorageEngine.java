@@ -1,6 +1,5 @@
 package io.whorl.storage;
 
-import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
@@ -218,11 +217,6 @@ public final class CachingStorageEngine implements StorageEngine {
     @Override
     public Optional<String> purgeObstacle() {
         return engine.purgeObstacle();
-    }
-
-    @Override
-    public List<ReplicaId> replicasWithLostEntries() {
-        return engine.replicasWithLostEntries();
     }
 
     @Override

@@ -15,20 +15,19 @@ final class DamageLedger implements LossConsent {
     /** The files that {@link DamagedTables} has to examine or repair. */
     final Set<String> pending = ConcurrentHashMap.newKeySet();
 
-    /** The files whose repair has to wait, each with the replicas that would lose entries. */
+    /** The files whose repair has to wait or has failed, each with the replicas that would lose entries. */
     final Map<String, List<ReplicaId>> postponed = new ConcurrentHashMap<>();
 
     final Set<String> beyondRepair = ConcurrentHashMap.newKeySet();
 
-    /** The files beyond repair that have entries of replicas. A salvage would delete the intact ones around the damage. */
-    final Set<String> failedRepairs = ConcurrentHashMap.newKeySet();
-
+    private final LossFence fence;
     private final Set<ReplicaId> accepted = ConcurrentHashMap.newKeySet();
     private final Runnable onConsent;
     private volatile Predicate<ReplicaId> restorable = replica -> false;
     private volatile boolean isReplaceable = true;
 
-    DamageLedger(Runnable onConsent) {
+    DamageLedger(LossFence fence, Runnable onConsent) {
+        this.fence = fence;
         this.onConsent = onConsent;
     }
 
@@ -72,12 +71,7 @@ final class DamageLedger implements LossConsent {
     public boolean delaysSalvage(ReplicaId replica) {
         return !pending.isEmpty()
                 || postponedReplicas().anyMatch(replica::equals)
-                || (!beyondRepair.isEmpty() && !coversRange(replica));
-    }
-
-    @Override
-    public boolean coversRange(ReplicaId replica) {
-        return mayLose().test(replica) && beyondRepair.stream().noneMatch(failedRepairs::contains);
+                || (!beyondRepair.isEmpty() && !mayLose().test(replica));
     }
 
     boolean coversAll(List<ReplicaId> replicas) {
@@ -89,7 +83,15 @@ final class DamageLedger implements LossConsent {
         return restorable.or(accepted::contains);
     }
 
-    Stream<ReplicaId> postponedReplicas() {
+    @Override
+    public List<ReplicaId> replicasWithLostEntries() {
+        return Stream.concat(fence.replicas(), postponedReplicas())
+                .sorted()
+                .distinct()
+                .toList();
+    }
+
+    private Stream<ReplicaId> postponedReplicas() {
         return postponed.values().stream().flatMap(List::stream);
     }
 }

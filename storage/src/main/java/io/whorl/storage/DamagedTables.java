@@ -2,6 +2,7 @@ package io.whorl.storage;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.storage.directory.BackgroundCheck;
 import io.whorl.storage.directory.DamageMarker;
@@ -76,9 +77,10 @@ final class DamagedTables {
             RocksHandles rocks,
             FreeSpaceGuard freeSpace,
             DirectoryLossSignal loss,
-            DatabaseRepair repair,
+            StorageEngine engine,
+            LossFence fence,
             DatabaseReopener reopener) {
-        this.repair = repair;
+        this.repair = new DatabaseRepair(rocks, engine, fence);
         this.rocks = rocks;
         this.freeSpace = freeSpace;
         this.loss = loss;
@@ -86,7 +88,7 @@ final class DamagedTables {
         this.scrubber = new TableScrubber(rocks);
         this.thread =
                 new BackgroundCheck("whorl-storage-scrub-" + directory.getFileName(), CHECK_INTERVAL, this::check);
-        this.ledger = new DamageLedger(thread::wake);
+        this.ledger = new DamageLedger(fence, thread::wake);
         this.marker = new DamageMarker(rocks.database());
         this.postponedMarker = DamageMarker.postponed(rocks.database());
     }
@@ -160,7 +162,7 @@ final class DamagedTables {
         // A compaction can replace a file whose damage comes and goes.
         ledger.beyondRepair.removeIf(name -> Files.notExists(rocks.database().resolve(name)));
         ledger.postponed.forEach((name, replicas) -> {
-            if (loss.failure() == null && mayRepair(name, replicas)) {
+            if (loss.failure() == null && !ledger.beyondRepair.contains(name) && mayRepair(name, replicas)) {
                 ledger.pending.add(name);
             }
         });
@@ -317,25 +319,15 @@ final class DamagedTables {
 
     private void condemn(String name, String reason) {
         marker.write(name, reason);
-        addBeyondRepair(name);
-        ledger.postponed.remove(name);
-    }
-
-    private void addBeyondRepair(String name) {
-        if (rocks.isOpen()
-                && rocks.table(name).filter(TableDamage::peersCanRestore).isPresent()) {
-            ledger.failedRepairs.add(name);
-        }
         ledger.beyondRepair.add(name);
     }
 
     /** Ends the attempts until the next start. */
     private void giveUp(String name, String reason) {
-        ledger.postponed.remove(name);
         if (Files.notExists(rocks.database().resolve(name))) {
             return; // A compaction has replaced the file.
         }
-        addBeyondRepair(name);
+        ledger.beyondRepair.add(name);
         LOG.error(
                 "{} cannot be repaired: {}. {}", rocks.database().resolve(name), reason, StorageException.REPLACE_NODE);
     }

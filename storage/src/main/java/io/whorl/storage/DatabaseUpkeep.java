@@ -77,7 +77,7 @@ final class DatabaseUpkeep implements AutoCloseable {
         try {
             work.run();
         } finally {
-            rocks.reopen(true);
+            rocks.reopen();
             start();
         }
     }

@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Keeps a running replica from mistaking the entries that a {@link DatabaseRepair} has removed for deleted ones.
@@ -48,8 +49,8 @@ final class LossFence {
         return reasons.isEmpty();
     }
 
-    List<ReplicaId> replicas() {
-        return reasons.keySet().stream().sorted().toList();
+    Stream<ReplicaId> replicas() {
+        return reasons.keySet().stream();
     }
 
     /** Throws if the key belongs to the records or dots of a fenced replica. */

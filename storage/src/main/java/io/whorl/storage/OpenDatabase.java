@@ -82,7 +82,7 @@ record OpenDatabase(
         Path database = nativePath.path().resolve(data.database().getFileName());
         boolean create = data.isUnused();
         try {
-            return StartupScrub.open(database, options, memory, create);
+            return RocksHandles.open(database, options, memory, create);
         } catch (RocksDBException e) {
             StorageException failure = data.errors().translateOpen(e);
             if (failure.kind() != StorageErrorType.CORRUPTION) {

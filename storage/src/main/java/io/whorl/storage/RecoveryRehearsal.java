@@ -29,11 +29,14 @@ final class RecoveryRehearsal {
      * Throws if a recovery would lose synced batches, or if a table file is missing or short.
      *
      * @param minSequence a sequence number that has to be recovered even if it was not synced
+     * @return the table files
      */
-    static void run(Path database, long minSequence, DBOptions options, List<ColumnFamilyDescriptor> families)
+    static List<LiveFileMetaData> run(
+            Path database, long minSequence, DBOptions options, List<ColumnFamilyDescriptor> families)
             throws RocksDBException {
         OptionalLong durable = DurableMarker.sequenceIn(new DataDirectory(database.getParent()).durableMarker());
         long required = Math.max(minSequence, durable.orElse(0));
+        List<LiveFileMetaData> tables;
         try (DBOptions rehearsing = new DBOptions(options)) {
             if (durable.isEmpty()) {
                 // Any batch may have been synced, so only the torn end that a crash leaves is tolerated.
@@ -45,17 +48,19 @@ final class RecoveryRehearsal {
                     throw TableFile.corruption(
                             "the log (rocks/*.log) or the manifest has lost batches that had been synced");
                 }
-                requireWholeTables(database, db);
+                tables = db.getLiveFilesMetaData();
+                requireWholeTables(database, tables);
             }
         }
         // An older version protects its recovery with hard links, and leaves them behind if it is killed.
         File[] links = database.toFile().listFiles((parent, name) -> name.startsWith("unrecovered-"));
         Stream.ofNullable(links).flatMap(Arrays::stream).forEach(File::delete);
+        return tables;
     }
 
     /** RocksDB itself checks only the files that it opens in advance. */
-    private static void requireWholeTables(Path database, RocksDB db) throws RocksDBException {
-        for (LiveFileMetaData table : db.getLiveFilesMetaData()) {
+    private static void requireWholeTables(Path database, List<LiveFileMetaData> tables) throws RocksDBException {
+        for (LiveFileMetaData table : tables) {
             File file = new File(database.toFile(), table.fileName());
             if (file.length() < table.size()) {
                 throw TableFile.corruption(file + " is missing, or shorter than its " + table.size() + " bytes");

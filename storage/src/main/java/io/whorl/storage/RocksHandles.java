@@ -106,7 +106,7 @@ final class RocksHandles implements AutoCloseable {
             Path database, RocksOptions options, RocksMemory memory, boolean create, boolean filtersLastLevel)
             throws RocksDBException {
         RocksHandles handles = new RocksHandles(database, options, memory, filtersLastLevel);
-        handles.openOrClose(create, true, Optional.empty());
+        handles.openOrClose(create, Optional.empty());
         return handles;
     }
 
@@ -114,15 +114,15 @@ final class RocksHandles implements AutoCloseable {
     RocksHandles openClone(Path files, Space emptied) throws RocksDBException {
         RocksHandles clone = new RocksHandles(files, options, memory, filtersLastLevel);
         clone.sequenceAtClose = db.getLatestSequenceNumber();
-        clone.openOrClose(false, false, Optional.of(emptied));
+        clone.openOrClose(false, Optional.of(emptied));
         return clone;
     }
 
     /** Replaces all native objects, which no thread may be using. After a failure the database is closed, until a retry. */
-    void reopen(boolean compacts) throws RocksDBException {
+    void reopen() throws RocksDBException {
         closeUntilReopened();
         try {
-            openOrClose(false, compacts, Optional.empty());
+            openOrClose(false, Optional.empty());
         } catch (RocksDBException e) {
             reopenError = e;
             throw e;
@@ -151,16 +151,16 @@ final class RocksHandles implements AutoCloseable {
         return isCompacting;
     }
 
-    private void openOrClose(boolean create, boolean compacts, Optional<Space> emptied) throws RocksDBException {
+    private void openOrClose(boolean create, Optional<Space> emptied) throws RocksDBException {
         try {
-            openAll(create, compacts, emptied);
+            openAll(create, emptied);
         } catch (RocksDBException | RuntimeException | Error e) {
             close();
             throw e;
         }
     }
 
-    private void openAll(boolean create, boolean compacts, Optional<Space> emptied) throws RocksDBException {
+    private void openAll(boolean create, Optional<Space> emptied) throws RocksDBException {
         RocksMemoryLease lease = register(memory.acquire());
         DiskBudget disk = DiskBudget.of(database.getParent());
         ColumnFamilySettings settings = new ColumnFamilySettings(
@@ -177,15 +177,19 @@ final class RocksHandles implements AutoCloseable {
         for (Space space : SPACES) {
             descriptors.add(new ColumnFamilyDescriptor(familyName(space), register(settings.of(space))));
         }
-        isCompacting = compacts && !DamageMarker.isAnyIn(database);
-        descriptors.forEach(family -> family.getOptions().setDisableAutoCompactions(!isCompacting));
-        List<ColumnFamilyHandle> handles = new ArrayList<>();
         ManifestSeal.check(database);
+        if (emptied.isEmpty() && !create && Files.exists(database.resolve("CURRENT"))) {
+            List<LiveFileMetaData> tables = RecoveryRehearsal.run(database, sequenceAtClose, dbOptions, descriptors);
+            if (db == null) {
+                StartupScrub.run(this, tables);
+            }
+        }
+        isCompacting = emptied.isEmpty() && !DamageMarker.isAnyIn(database);
+        descriptors.forEach(family -> family.getOptions().setDisableAutoCompactions(!isCompacting));
         if (emptied.isPresent()) {
             emptyFamily(familyIndex(emptied.get()), dbOptions, descriptors);
-        } else if (!create && Files.exists(database.resolve("CURRENT"))) {
-            RecoveryRehearsal.run(database, sequenceAtClose, dbOptions, descriptors);
         }
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
         db = register(RocksDB.open(dbOptions, database.toString(), descriptors, handles));
         handles.forEach(this::register);
         for (Space space : SPACES) {
@@ -264,7 +268,7 @@ final class RocksHandles implements AutoCloseable {
     /** Returns the table file with this name, unless it is obsolete. */
     Optional<LiveFileMetaData> table(String name) {
         return db.getLiveFilesMetaData().stream()
-                .filter(table -> pathOf(table).getFileName().toString().equals(name))
+                .filter(table -> nameOf(table).equals(name))
                 .findAny();
     }
 
@@ -282,7 +286,11 @@ final class RocksHandles implements AutoCloseable {
     }
 
     Path pathOf(LiveFileMetaData table) {
-        return database.resolve(table.fileName().replace("/", ""));
+        return database.resolve(nameOf(table));
+    }
+
+    static String nameOf(LiveFileMetaData table) {
+        return table.fileName().replace("/", "");
     }
 
     /** Returns empty for a file of the journal. */

@@ -1,6 +1,5 @@
 package io.whorl.storage;
 
-import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
@@ -25,7 +24,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
@@ -87,8 +85,7 @@ public final class RocksStorageEngine implements StorageEngine {
         this.freeSpace = database.freeSpace();
         this.loss = database.loss();
         this.admission = new BatchAdmission(rocks, freeSpace);
-        this.damaged = new DamagedTables(
-                directory, rocks, freeSpace, loss, new DatabaseRepair(rocks, this, fence), this::runOffline);
+        this.damaged = new DamagedTables(directory, rocks, freeSpace, loss, this, fence, this::runOffline);
         this.errors = new StorageErrorTranslator(directory, damaged::report);
         this.writer = new StallAwareWriter(rocks, freeSpace, errors);
         this.journal = openJournal();
@@ -191,14 +188,6 @@ public final class RocksStorageEngine implements StorageEngine {
     @Override
     public Optional<String> purgeObstacle() {
         return damaged.obstacle().or(upkeep::purgeObstacle);
-    }
-
-    @Override
-    public List<ReplicaId> replicasWithLostEntries() {
-        return Stream.concat(fence.replicas().stream(), damaged.ledger().postponedReplicas())
-                .sorted()
-                .distinct()
-                .toList();
     }
 
     @Override

@@ -37,7 +37,7 @@ final class TableDamage {
 
     private static boolean failsToOpen(Path table) {
         try {
-            new TableFile(table).close();
+            TableFile.verify(table, false);
             return false;
         } catch (RocksDBException e) {
             return TableFile.isCorruption(e);
@@ -56,8 +56,8 @@ final class TableDamage {
      */
     static Optional<RocksDBException> find(RocksHandles rocks, LiveFileMetaData table) throws RocksDBException {
         Path path = rocks.pathOf(table);
-        try (TableFile file = new TableFile(path)) {
-            file.verify();
+        try {
+            TableFile.verify(path, true);
             return Optional.empty();
         } catch (RocksDBException e) {
             boolean isUnreadable = ReadErrors.isFailedRead(e);

@@ -59,7 +59,7 @@ class DatabaseRepairTest {
             awaitGone(file);
 
             for (int i = 0; i < KEYS; i += 100) {
-                assertThat(engine.replicasWithLostEntries().contains(replica(i)))
+                assertThat(engine.lossConsent().replicasWithLostEntries().contains(replica(i)))
                         .isEqualTo(space != Space.HINTS && i / 100 == number / 100);
             }
             quarantine(engine, number);
@@ -170,7 +170,7 @@ class DatabaseRepairTest {
             for (int i = 0; i < 10; i++) {
                 causeFlush(engine);
             }
-            assertThat(engine.replicasWithLostEntries()).containsExactly(replica(50), replica(250));
+            assertThat(engine.lossConsent().replicasWithLostEntries()).containsExactly(replica(50), replica(250));
             assertThat(file).hasBinaryContent(damaged);
 
             engine.lossConsent().setAccepted(replica(250), true);
@@ -281,7 +281,7 @@ class DatabaseRepairTest {
             engine.apply(new WriteBatch().deleteRange(space, key(151), key(170)));
             assertUnreadable(engine, 150);
             awaitGone(file);
-            assertThat(engine.replicasWithLostEntries()).containsExactly(replica(150));
+            assertThat(engine.lossConsent().replicasWithLostEntries()).containsExactly(replica(150));
             quarantine(engine, 150);
             assertThat(engine.get(space, key(168))).isNull();
             assertThat(engine.get(space, key(170))).isEqualTo(value(170, NEW));
@@ -298,7 +298,7 @@ class DatabaseRepairTest {
             }
             assertUnreadable(engine, 290);
             awaitGone(file);
-            assertThat(engine.replicasWithLostEntries()).containsExactly(replica(290));
+            assertThat(engine.lossConsent().replicasWithLostEntries()).containsExactly(replica(290));
             quarantine(engine, 290);
             assertThat(engine.get(space, key(220))).isEqualTo(value(220, NEW));
             assertThat(engine.get(space, key(291))).isNull();
@@ -313,7 +313,8 @@ class DatabaseRepairTest {
         try (StorageEngine engine = openWithoutPeers()) {
             engine.lossConsent().setAccepted(replica(50), true);
             assertUnreadable(engine, 50);
-            await("the attempt").until(() -> engine.replicasWithLostEntries().contains(replica(250)));
+            await("the attempt")
+                    .until(() -> engine.lossConsent().replicasWithLostEntries().contains(replica(250)));
             assertThat(file).exists();
             assertThat(directory.resolve("damaged-1")).doesNotExist();
 
@@ -346,21 +347,22 @@ class DatabaseRepairTest {
         writeFiles();
         Path file = flip(150, NEW);
         AtomicInteger attempts = new AtomicInteger();
-        try (RocksHandles rocks = openHandles();
-                TableFile table = new TableFile(file)) {
+        try (RocksHandles rocks = openHandles()) {
             DamagedTables damaged = new DamagedTables(
                     directory,
                     rocks,
                     new FreeSpaceGuard(directory, 0),
                     new DirectoryLossSignal(),
-                    new DatabaseRepair(rocks, new HeapStorageEngine(), new LossFence()),
+                    new HeapStorageEngine(),
+                    new LossFence(),
                     work -> {
                         if (attempts.incrementAndGet() == 1) {
                             throw new IOException("No space left on device");
                         }
                         return true;
                     });
-            assertThatThrownBy(table::verify).isInstanceOfSatisfying(RocksDBException.class, damaged::report);
+            assertThatThrownBy(() -> TableFile.verify(file, true))
+                    .isInstanceOfSatisfying(RocksDBException.class, damaged::report);
             damaged.check();
             assertThat(damaged.isRepairPending()).isTrue();
             damaged.check();
@@ -380,7 +382,8 @@ class DatabaseRepairTest {
                     rocks,
                     new FreeSpaceGuard(directory, 0),
                     new DirectoryLossSignal(),
-                    new DatabaseRepair(rocks, new HeapStorageEngine(), new LossFence()),
+                    new HeapStorageEngine(),
+                    new LossFence(),
                     work -> true);
             while (damaged.report(TableFile.corruption("checksum mismatch in " + file))) {
                 damaged.check();
@@ -388,10 +391,7 @@ class DatabaseRepairTest {
             assertThat(new DamageMarker(file.getParent()).table())
                     .contains(file.getFileName().toString());
 
-            damaged.ledger().setAccepted(replica(150), true);
-            assertThat(damaged.ledger().coversRange(replica(150)))
-                    .as("a salvage would delete intact entries")
-                    .isFalse();
+            assertThat(damaged.ledger().delaysSalvage(replica(150))).isTrue();
 
             rocks.db().compactRange(rocks.family(space));
             awaitGone(file);
@@ -407,9 +407,9 @@ class DatabaseRepairTest {
         Path current = directory.resolve("rocks/CURRENT");
         try (RocksHandles rocks = openHandles()) {
             Path hidden = Files.move(current, directory.resolve("hidden"));
-            assertThatThrownBy(() -> rocks.reopen(false)).isInstanceOf(RocksDBException.class);
+            assertThatThrownBy(() -> rocks.reopen()).isInstanceOf(RocksDBException.class);
             Files.move(hidden, current);
-            rocks.reopen(true);
+            rocks.reopen();
             assertThat(rocks.db().get(rocks.family(space), key(150))).isEqualTo(value(150, NEW));
         }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.storage.directory.DamageMarker;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +26,9 @@ class PurgePassTest {
     void write_files(@TempDir Path directory) throws RocksDBException {
         NativeLibrary.load();
         rocks = RocksHandles.open(directory.resolve("rocks"), RocksOptions.defaults(), RocksMemory.defaults(), true);
-        rocks.reopen(false);
+        DamageMarker.postponed(rocks.database()).write("000000.sst"); // Turns compactions off.
+        rocks.reopen();
+        DamageMarker.postponed(rocks.database()).delete();
         try (FlushOptions flush = new FlushOptions()) {
             for (byte key = 0; key < 4; key++) {
                 rocks.db().put(rocks.family(Space.RECORDS), new byte[] {key}, new byte[1]);

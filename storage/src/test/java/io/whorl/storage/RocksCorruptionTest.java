@@ -10,6 +10,7 @@ import io.whorl.core.spi.StorageEngine.PreviousShutdown;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.storage.directory.DamageMarker;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -291,7 +292,9 @@ class RocksCorruptionTest {
         try (RocksHandles rocks = RocksHandles.open(
                         pristine.resolve("rocks"), RocksOptions.defaults(), RocksMemory.defaults(), false);
                 FlushOptions flush = new FlushOptions()) {
-            rocks.reopen(false);
+            DamageMarker.postponed(rocks.database()).write("000000.sst"); // Turns compactions off.
+            rocks.reopen();
+            DamageMarker.postponed(rocks.database()).delete();
             for (int i = 0; i < 20; i++) {
                 rocks.db().put(rocks.family(Space.RECORDS), StorageProcess.key(i), value(i));
                 rocks.db().flush(flush, rocks.family(Space.RECORDS));

@@ -1,6 +1,5 @@
 package io.whorl.testkit;
 
-import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
@@ -10,7 +9,6 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageMemory;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -52,11 +50,6 @@ final class CrashableStorageEngine implements StorageEngine {
     @Override
     public Optional<String> purgeObstacle() {
         return disk.purgeObstacle();
-    }
-
-    @Override
-    public List<ReplicaId> replicasWithLostEntries() {
-        return disk.replicasWithLostEntries();
     }
 
     @Override

@@ -18,14 +18,11 @@ import io.whorl.core.node.shard.ReplicaSnapshot;
 import io.whorl.core.node.shard.ShardGroup;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.store.StoredSize;
-import io.whorl.core.version.DotSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -207,7 +204,7 @@ public final class NodeMonitor {
     }
 
     /** See {@link io.whorl.core.node.shard.ShardGroup#findUnsharedWrites}. */
-    public void findUnsharedWrites(Consumer<Map<ReplicaId, DotSet>> consumer) {
+    public void findUnsharedWrites(Consumer<Boolean> consumer) {
         shards.findUnsharedWrites(consumer);
     }
 

@@ -218,18 +218,17 @@ public final class AntiEntropy {
     }
 
     /**
-     * Returns the writes that no other replica node is known to have. Quarantined replicas are
+     * Returns the replicas with a write that no other replica node is known to have. Quarantined replicas are
      * omitted, because they may be unable to send it.
      */
-    public Map<ReplicaId, DotSet> unsharedWrites() {
-        Map<ReplicaId, DotSet> unshared = new TreeMap<>();
-        replicas.forEach((id, local) -> {
-            if (!local.replica().health().isQuarantined()) {
-                unshared.put(id, local.replica().seen().minus(seenByPeers(id)));
-            }
-        });
-        unshared.values().removeIf(DotSet::isEmpty);
-        return unshared;
+    public List<ReplicaId> unsharedWrites() {
+        return replicas.values().stream()
+                .map(LocalReplica::replica)
+                .filter(replica -> !replica.health().isQuarantined())
+                .filter(replica ->
+                        !replica.seen().minus(seenByPeers(replica.id())).isEmpty())
+                .map(Replica::id)
+                .toList();
     }
 
     private DotSet seenByPeers(ReplicaId id) {

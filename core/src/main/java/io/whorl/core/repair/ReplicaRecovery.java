@@ -155,7 +155,7 @@ public final class ReplicaRecovery {
     }
 
     private void quarantineDamaged() {
-        for (ReplicaId id : storage.replicasWithLostEntries()) {
+        for (ReplicaId id : storage.lossConsent().replicasWithLostEntries()) {
             Replica replica = replicas.get(id);
             if (replica != null) {
                 replica.maintenance().onEntriesLost();

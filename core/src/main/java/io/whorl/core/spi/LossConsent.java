@@ -1,6 +1,7 @@
 package io.whorl.core.spi;
 
 import io.whorl.core.ring.ReplicaId;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -32,8 +33,12 @@ public interface LossConsent {
         return false;
     }
 
-    /** Returns true if a salvage may give up the rest of a range that it cannot scan. */
-    default boolean coversRange(ReplicaId replica) {
-        return true;
+    /**
+     * Returns, in order, the replicas that have to be quarantined, because the engine has removed damaged entries of them or
+     * awaits the consent for that. After a removal, all reads of a replica's records and dots fail until it has
+     * stored its quarantine. The call is cheap.
+     */
+    default List<ReplicaId> replicasWithLostEntries() {
+        return List.of();
     }
 }

@@ -1,8 +1,6 @@
 package io.whorl.core.spi;
 
-import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageException.StorageErrorType;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -80,15 +78,6 @@ public interface StorageEngine extends AutoCloseable {
      */
     default boolean hasSpace() {
         return true;
-    }
-
-    /**
-     * Returns, in order, the replicas that have to be quarantined, because the engine has removed damaged entries of them or
-     * awaits the {@link #lossConsent} for that. After a removal, all reads of a replica's records and dots fail until it has
-     * stored its quarantine. The call is cheap.
-     */
-    default List<ReplicaId> replicasWithLostEntries() {
-        return List.of();
     }
 
     /** Returns what decides whether damaged entries may be removed. */

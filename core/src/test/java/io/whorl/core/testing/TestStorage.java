@@ -1,6 +1,7 @@
 package io.whorl.core.testing;
 
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageEngine;
@@ -96,8 +97,13 @@ public final class TestStorage implements StorageEngine {
     }
 
     @Override
-    public List<ReplicaId> replicasWithLostEntries() {
-        return withLostEntries;
+    public LossConsent lossConsent() {
+        return new LossConsent() {
+            @Override
+            public List<ReplicaId> replicasWithLostEntries() {
+                return withLostEntries;
+            }
+        };
     }
 
     @Override

@@ -13,23 +13,9 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
 import org.rocksdb.Status;
 
-/** One table file, read without its database. */
-public final class TableFile implements AutoCloseable {
-    /** Without a filter policy, RocksDB would not read the partitions of a file's filter. */
-    private final BloomFilter filter = new BloomFilter();
-
-    private final Options options =
-            new Options().setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(filter));
-    private final SstFileReader reader = new SstFileReader(options);
-
-    public TableFile(Path path) throws RocksDBException {
-        try {
-            reader.open(path.toString());
-        } catch (RocksDBException e) {
-            close();
-            throw e;
-        }
-    }
+/** Reads a table file without its database. */
+public final class TableFile {
+    private TableFile() {}
 
     /** Returns true for wrong bytes, and for bytes that cannot be read. */
     public static boolean isCorruption(RocksDBException e) {
@@ -48,9 +34,18 @@ public final class TableFile implements AutoCloseable {
         return new RocksDBException(message, new Status(Status.Code.Corruption, Status.SubCode.None, message));
     }
 
-    /** Reads all blocks, and throws if one does not match its checksum. */
-    public void verify() throws RocksDBException {
-        reader.verifyChecksum();
+    /** Opens a file and, if asked, reads all its blocks. Throws if what it reads does not match its checksum. */
+    public static void verify(Path path, boolean readsAllBlocks) throws RocksDBException {
+        // Without a filter policy, RocksDB would not read the partitions of a file's filter.
+        try (BloomFilter filter = new BloomFilter();
+                Options options =
+                        new Options().setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(filter));
+                SstFileReader reader = new SstFileReader(options)) {
+            reader.open(path.toString());
+            if (readsAllBlocks) {
+                reader.verifyChecksum();
+            }
+        }
     }
 
     /** Visits the keys of a span for which a file has a readable value, and returns the gaps that it cannot read. */
@@ -68,12 +63,5 @@ public final class TableFile implements AutoCloseable {
             }
             return new SkippingScan<>(() -> file.newIterator(reading), SstFileReaderIterator::key).scan(span, visitor);
         }
-    }
-
-    @Override
-    public void close() {
-        reader.close();
-        options.close();
-        filter.close();
     }
 }

@@ -3,7 +3,6 @@ package io.whorl.internal.node;
 import io.whorl.core.node.Node;
 import io.whorl.core.spi.Lane;
 import io.whorl.internal.host.SelfReplacement;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /**
@@ -50,10 +49,8 @@ final class DamagedNodeStop {
 
     private void findUnsharedWrites(Consumer<Boolean> consumer) {
         node.monitor()
-                .findUnsharedWrites(new LaneResults<>(
-                        node.monitor(),
-                        lane,
-                        found -> consumer.accept(!found.stream().allMatch(Map::isEmpty))));
+                .findUnsharedWrites(
+                        new LaneResults<>(node.monitor(), lane, found -> consumer.accept(found.contains(true))));
     }
 
     private void recordOutcome(boolean hasUnsharedWrites) {

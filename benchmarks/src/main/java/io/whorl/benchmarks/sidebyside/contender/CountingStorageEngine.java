@@ -1,6 +1,5 @@
 package io.whorl.benchmarks.sidebyside.contender;
 
-import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
@@ -10,7 +9,6 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageMemory;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -64,11 +62,6 @@ final class CountingStorageEngine implements StorageEngine {
     @Override
     public boolean hasSpace() {
         return storage.hasSpace();
-    }
-
-    @Override
-    public List<ReplicaId> replicasWithLostEntries() {
-        return storage.replicasWithLostEntries();
     }
 
     @Override

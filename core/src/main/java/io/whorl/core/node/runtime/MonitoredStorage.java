@@ -2,7 +2,6 @@ package io.whorl.core.node.runtime;
 
 import io.whorl.core.meter.Counter;
 import io.whorl.core.meter.Meters;
-import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
@@ -12,7 +11,6 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -91,11 +89,6 @@ final class MonitoredStorage implements StorageEngine {
     @Override
     public Optional<String> purgeObstacle() {
         return engine.purgeObstacle();
-    }
-
-    @Override
-    public List<ReplicaId> replicasWithLostEntries() {
-        return engine.replicasWithLostEntries();
     }
 
     @Override

@@ -64,10 +64,8 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.store.commit.GroupCommit;
 import io.whorl.core.store.commit.SyncScheduler;
-import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -576,10 +574,10 @@ public final class Shard {
     }
 
     /** See {@link ShardGroup#findUnsharedWrites}. */
-    Map<ReplicaId, DotSet> unsharedWrites() {
-        Map<ReplicaId, DotSet> unshared = antiEntropy.unsharedWrites();
-        nodeContext.runGuarded(() -> unshared.keySet().forEach(antiEntropy::refresh));
-        return unshared;
+    boolean hasUnsharedWrites() {
+        List<ReplicaId> unshared = antiEntropy.unsharedWrites();
+        nodeContext.runGuarded(() -> unshared.forEach(antiEntropy::refresh));
+        return !unshared.isEmpty();
     }
 
     /** Returns true if no caller, on this node or another, waits for this shard. */

@@ -2,15 +2,12 @@ package io.whorl.core.node.shard;
 
 import io.whorl.core.feature.changes.FollowedBuckets;
 import io.whorl.core.node.runtime.NodeContext;
-import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageException;
-import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -74,11 +71,11 @@ public final class ShardGroup {
     }
 
     /**
-     * Asks every shard for the writes that no peer is known to have. Each calls the consumer on its own lane. Peers
+     * Asks every shard whether it has writes that no peer is known to have. Each calls the consumer on its own lane. Peers
      * send no summaries to a draining node, so a running shard also requests their seen-sets for the next call.
      */
-    public void findUnsharedWrites(Consumer<Map<ReplicaId, DotSet>> consumer) {
-        shards.forEach(shard -> shard.runEvenIfStopped(() -> consumer.accept(shard.unsharedWrites())));
+    public void findUnsharedWrites(Consumer<Boolean> consumer) {
+        shards.forEach(shard -> shard.runEvenIfStopped(() -> consumer.accept(shard.hasUnsharedWrites())));
     }
 
     /** Copies out all replicas, in order, for tests and checkers. The consumer is called on one of the lanes. */

@@ -144,7 +144,7 @@ public final class HealthTracker {
             salvage = new ReplicaSalvager(id, storage, records, mark, bugs);
         }
         boolean more = StorageFailure.getUnlessCorrupt(() -> salvage.step(maxEntries), corruption -> {
-            throw corruption.isRepairable() ? quarantine(corruption) : corruption;
+            throw quarantine(corruption);
         });
         mark = salvage.mark();
         loadFormerSeen();

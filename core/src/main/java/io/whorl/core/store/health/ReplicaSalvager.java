@@ -64,10 +64,7 @@ final class ReplicaSalvager {
         return mark;
     }
 
-    /**
-     * Returns the number of unreadable entries that were removed. A range that the storage engine could not scan counts
-     * as one.
-     */
+    /** Returns the number of unreadable entries that were removed. */
     long removed() {
         return removed;
     }
@@ -165,20 +162,6 @@ final class ReplicaSalvager {
                 }
             }
             return last;
-        } catch (StorageException e) {
-            requireBeyondRepair(e);
-            // The engine cannot scan past the corruption and does not report where it ends, so remove the rest.
-            batch.deleteRange(space, last == null ? prefix : ByteKey.after(last), end);
-            pendingRemovals++;
-            return null;
-        }
-    }
-
-    /** Giving up a range is the last resort, because this replica may have the only copy of its intact entries. */
-    private void requireBeyondRepair(StorageException e) {
-        if (StorageFailure.requireCorruption(e).isRepairable()
-                || !storage.lossConsent().coversRange(id)) {
-            throw StorageException.repairable(e.getMessage(), e);
         }
     }
 
@@ -200,8 +183,6 @@ final class ReplicaSalvager {
             while (cursor.next()) {
                 seen.add(ReplicaKeys.dotOf(cursor.key()));
             }
-        } catch (StorageException e) {
-            requireBeyondRepair(e);
         }
         long closed = RetirementMark.salvage(id, storage).retired();
         if (closed > 0) {
@@ -217,7 +198,9 @@ final class ReplicaSalvager {
         } catch (MalformedBytesException e) {
             onUnreadableMetadata(e);
         } catch (StorageException e) {
-            requireBeyondRepair(e);
+            if (StorageFailure.requireCorruption(e).isRepairable()) {
+                throw e;
+            }
         }
     }
 
