@@ -16,7 +16,8 @@ import java.time.Duration;
  *       half of the reserve, or half of the spare space if that is less.
  *   <li><b>The disk is full.</b> A purge runs at once, and again after every drop. Deletes of single keys touch nearly all files,
  *       so they have to free a fiftieth of them, or a fifth of the reserve if that is less. The purge then waits for a pause in
- *       the deletes, but not beyond the minimum delay or five times that amount.
+ *       the deletes, but not beyond the minimum delay or five times that amount. Fewer deletes are purged after the minimum
+ *       delay if that lets writes resume.
  * </ul>
  *
  * <p>Times are in nanoseconds, on any monotonic clock.
@@ -144,9 +145,12 @@ final class PurgeSchedule {
     private boolean isWorthwhile(PurgeSample sample) {
         long obsolete = sample.obsoleteBytes() - purgedObsoleteBytes;
         long ample = Math.min(sample.fileBytes() / DROPPED_DIVISOR, sample.reserveBytes());
-        boolean hasWaited = sample.obsoleteBytes() == seenObsoleteBytes
-                || sample.nanos() - changedAt >= delay.min().toNanos();
-        return unpurgedBytes(sample) > 0 || obsolete >= (hasWaited ? ample / FULL_DISK_DIVISOR : ample);
+        boolean isOverdue = sample.nanos() - changedAt >= delay.min().toNanos();
+        boolean hasWaited = sample.obsoleteBytes() == seenObsoleteBytes || isOverdue;
+        boolean endsRejection = isOverdue && obsolete + sample.spareBytes() >= 0;
+        return unpurgedBytes(sample) > 0
+                || endsRejection
+                || obsolete >= (hasWaited ? ample / FULL_DISK_DIVISOR : ample);
     }
 
     private boolean needsSpace(PurgeSample sample) {

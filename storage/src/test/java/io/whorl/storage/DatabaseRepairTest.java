@@ -17,6 +17,7 @@ import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import io.whorl.storage.directory.SetAsideDatabases;
 import io.whorl.storage.files.TableFile;
+import io.whorl.support.SymbolicLinks;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -340,6 +341,30 @@ class DatabaseRepairTest {
             awaitGone(file);
         }
         assertThat(marker.table()).isEmpty();
+    }
+
+    @Test
+    void keeps_a_linked_database_as_it_is_and_repairs_it_once_it_is_moved_back(@TempDir Path other) throws Exception {
+        writeFiles();
+        Path file = flip(150, NEW);
+        Path target = Files.move(file.getParent(), other.resolve("rocks"));
+        SymbolicLinks.create(file.getParent(), target);
+        try (StorageEngine engine = open()) {
+            await("the last attempt").untilAsserted(() -> {
+                engine.lossConsent().setRestorable(replica -> true);
+                assertThatThrownBy(() -> engine.get(space, key(150))).hasMessageContaining("Keep the directory");
+            });
+            engine.apply(new WriteBatch().put(space, key(0), value(0, NEW)));
+            await("the other replicas").until(() -> !engine.lossConsent().delaysSalvage(replica(0)));
+            assertThat(engine.lossConsent().delaysSalvage(replica(150))).isTrue();
+        }
+        Files.delete(file.getParent());
+        Files.move(target, file.getParent());
+        try (StorageEngine engine = open()) {
+            awaitGone(file);
+            quarantine(engine, 150);
+            assertLostOnlyAround(engine, 150);
+        }
     }
 
     @Test

@@ -48,13 +48,19 @@ class PurgeScheduleTest {
     }
 
     /** Returns the seconds at which a full disk is purged, given the MiB that have been deleted by each second. */
-    private static List<Long> purgesWhileFull(long seconds, LongUnaryOperator deletedMib) {
+    private static List<Long> purgesWhileFull(long seconds, long missingMib, LongUnaryOperator deletedMib) {
         PurgeSchedule schedule = new PurgeSchedule(PurgeDelay.DEFAULT, 0, Duration.ZERO);
         List<Long> purges = new ArrayList<>();
         for (long second = 0; second <= seconds; second++) {
             long deleted = deletedMib.applyAsLong(second) * MIB;
             PurgeSample sample = new PurgeSample(
-                    Duration.ofSeconds(second).toNanos(), deleted, 2_000 * MIB, 0, deleted, -1, 100 * MIB);
+                    Duration.ofSeconds(second).toNanos(),
+                    deleted,
+                    2_000 * MIB,
+                    0,
+                    deleted,
+                    -missingMib * MIB,
+                    100 * MIB);
             if (schedule.isDue(sample)) {
                 purges.add(second);
                 schedule.onPurged(sample, true);
@@ -65,18 +71,23 @@ class PurgeScheduleTest {
 
     @Test
     void leaves_a_few_deletes_on_a_full_disk_to_the_normal_delay() {
-        assertThat(purgesWhileFull(9_000, second -> Math.min(second, 19))).containsExactly(0L, 8_000L);
+        assertThat(purgesWhileFull(9_000, 50, second -> Math.min(second, 19))).containsExactly(0L, 8_000L);
+    }
+
+    @Test
+    void purges_a_few_deletes_after_a_minute_if_that_lets_writes_resume() {
+        assertThat(purgesWhileFull(9_000, 2, second -> Math.min(second, 3))).containsExactly(0L, 60L);
     }
 
     @Test
     void purges_a_full_disk_once_after_a_series_of_deletes() {
-        assertThat(purgesWhileFull(9_000, second -> Math.min(second, 30))).containsExactly(0L, 31L);
+        assertThat(purgesWhileFull(9_000, 50, second -> Math.min(second, 30))).containsExactly(0L, 31L);
     }
 
     @Test
     void purges_a_full_disk_during_deletes_that_never_pause() {
-        assertThat(purgesWhileFull(130, second -> second)).containsExactly(0L, 60L, 120L);
-        assertThat(purgesWhileFull(25, second -> 10 * second)).containsExactly(0L, 10L, 20L);
+        assertThat(purgesWhileFull(130, 50, second -> second)).containsExactly(0L, 60L, 120L);
+        assertThat(purgesWhileFull(25, 50, second -> 10 * second)).containsExactly(0L, 10L, 20L);
     }
 
     @Test

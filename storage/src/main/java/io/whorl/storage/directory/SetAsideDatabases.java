@@ -91,11 +91,18 @@ public final class SetAsideDatabases {
         }
     }
 
-    /** Throws if the node's database cannot be set aside because it is a link. */
+    /** Throws if the node's database cannot be set aside because it is a link or a mount point. */
     public void requireMovable() throws IOException {
-        if (!Files.isDirectory(data.database(), LinkOption.NOFOLLOW_LINKS)) {
-            throw new IOException(data.database() + " is a link, so its replacement might be on another volume");
+        if (!Files.isDirectory(data.database(), LinkOption.NOFOLLOW_LINKS) || isOnAnotherDevice()) {
+            throw new IOException(
+                    data.database() + " is a link or a mount point, and cannot be set aside. Stop the node,"
+                            + " make it a plain directory, and link or mount the whole data directory instead");
         }
+    }
+
+    private boolean isOnAnotherDevice() throws IOException {
+        return data.path().getFileSystem().supportedFileAttributeViews().contains("unix")
+                && !Files.getAttribute(data.path(), "unix:dev").equals(Files.getAttribute(data.database(), "unix:dev"));
     }
 
     private Path moveAside(String prefix) throws IOException {
