@@ -57,14 +57,6 @@ public final class HintStore {
     private final Map<ReplicaId, Long> counters = new TreeMap<>();
     private Consumer<NodeId> onStored = target -> {};
 
-    private HintStore(StoredHints stored, HintBudget budget, long incarnation, Meters meters, PlantedBugs bugs) {
-        this.stored = stored;
-        this.budget = budget;
-        this.incarnation = incarnation;
-        this.meters = meters;
-        this.bugs = bugs;
-    }
-
     /**
      * Loads the stored hints of the given partitions in one scan.
      *
@@ -72,16 +64,19 @@ public final class HintStore {
      * @param incarnation this node's incarnation, to which its fallback actors belong
      * @param partitions selects this lane's partitions
      */
-    public static HintStore open(
+    public HintStore(
             StorageEngine storage,
             HintBudget budget,
             long incarnation,
             IntPredicate partitions,
             Meters meters,
             PlantedBugs bugs) {
-        StoredHints stored = new StoredHints(storage, budget, meters, bugs);
+        this.stored = new StoredHints(storage, budget, meters, bugs);
+        this.budget = budget;
+        this.incarnation = incarnation;
+        this.meters = meters;
+        this.bugs = bugs;
         stored.recover(partitions);
-        return new HintStore(stored, budget, incarnation, meters, bugs);
     }
 
     /** Updates the table of retired actors. */

@@ -3,7 +3,6 @@ package io.whorl.core.ring;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.RetiredIncarnations;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -61,6 +60,11 @@ public record RetirementState(RetiredIncarnations retired, Optional<Freeze> free
         return freeze.isPresent() ? freeze.get().number() : retired.latestNumber();
     }
 
+    /** Returns the current freeze if it has this number. */
+    public Optional<Freeze> freeze(long number) {
+        return freeze.filter(current -> current.number() == number);
+    }
+
     /**
      * Returns the number of the retirement or freeze that covers an incarnation, or 0 if the incarnation is neither
      * retired nor frozen.
@@ -97,12 +101,7 @@ public record RetirementState(RetiredIncarnations retired, Optional<Freeze> free
     }
 
     public static List<Long> readIncarnations(ByteReader in) {
-        int count = in.count(Long.BYTES, "incarnations");
-        List<Long> incarnations = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            incarnations.add(in.i64());
-        }
-        return incarnations;
+        return in.list(Long.BYTES, "incarnations", in::i64);
     }
 
     public static void writeNodes(ByteWriter out, List<NodeId> nodes) {
@@ -111,11 +110,6 @@ public record RetirementState(RetiredIncarnations retired, Optional<Freeze> free
     }
 
     public static List<NodeId> readNodes(ByteReader in) {
-        int count = in.count(Long.BYTES, "nodes");
-        List<NodeId> nodes = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            nodes.add(new NodeId(in.i64()));
-        }
-        return nodes;
+        return in.list(Long.BYTES, "nodes", () -> new NodeId(in.i64()));
     }
 }

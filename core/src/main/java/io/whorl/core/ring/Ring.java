@@ -12,29 +12,24 @@ import java.util.Set;
  * <p>The first N nodes of a list are a bucket's primaries and the others are its fallback nodes, as in Dynamo (DeCandia
  * et al., SOSP 2007, sections 4.3 and 4.6). Partitions are of equal size (section 6.2, strategy 3). A list contains all
  * members, up to a maximum of {@link #MAX_LIST_LENGTH}. Immutable.
+ *
+ * @param preferenceLists one list per partition, in partition order
  */
-public final class Ring {
+public record Ring(List<List<NodeId>> preferenceLists) {
     /** The maximum number of partitions of a cluster. */
     public static final int MAX_PARTITIONS = 65_536;
 
     /** The maximum length of a preference list. */
     public static final int MAX_LIST_LENGTH = 32;
 
-    private final List<List<NodeId>> preferenceLists;
-
-    private Ring(List<List<NodeId>> preferenceLists) {
-        this.preferenceLists = preferenceLists;
-    }
-
     /**
-     * Returns a ring with the given preference lists.
+     * Validates and copies the lists.
      *
-     * @param preferenceLists one list per partition, in partition order
      * @throws IllegalArgumentException if the number of lists is not a power of two between 1 and
      *     {@link #MAX_PARTITIONS}, or if a list is empty, is longer than {@link #MAX_LIST_LENGTH} or contains a node
      *     twice
      */
-    public static Ring of(List<? extends List<NodeId>> preferenceLists) {
+    public Ring {
         requirePartitions(preferenceLists.size());
         List<List<NodeId>> copies = new ArrayList<>(preferenceLists.size());
         for (List<NodeId> list : preferenceLists) {
@@ -44,7 +39,7 @@ public final class Ring {
             }
             copies.add(List.copyOf(list));
         }
-        return new Ring(List.copyOf(copies));
+        preferenceLists = List.copyOf(copies);
     }
 
     public static void requirePartitions(int partitions) {
@@ -91,16 +86,6 @@ public final class Ring {
         Set<NodeId> nodes = new LinkedHashSet<>();
         preferenceLists.forEach(nodes::addAll);
         return nodes.stream().sorted().toList();
-    }
-
-    @Override
-    public boolean equals(Object other) {
-        return other instanceof Ring && preferenceLists.equals(((Ring) other).preferenceLists);
-    }
-
-    @Override
-    public int hashCode() {
-        return preferenceLists.hashCode();
     }
 
     /** Returns the number of partitions. The lists are omitted because of their size. */

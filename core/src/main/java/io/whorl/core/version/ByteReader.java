@@ -7,8 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 
 /**
  * Reads what {@link ByteWriter} wrote. Every length is checked against the remaining bytes before anything is
@@ -212,6 +215,15 @@ public final class ByteReader {
                     "at most what the remaining " + remaining() + " bytes can hold, " + minItemBytes + " or more each");
         }
         return (int) count;
+    }
+
+    /** Reads a {@linkplain #count count}, and then that many items with the given function. */
+    public <T> List<T> list(int minItemBytes, String description, Supplier<T> readItem) {
+        List<T> items = new ArrayList<>();
+        for (int left = count(minItemBytes, description); left > 0; left--) {
+            items.add(readItem.get());
+        }
+        return items;
     }
 
     /**

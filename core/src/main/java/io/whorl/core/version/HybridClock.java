@@ -15,16 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * thousand are issued in a millisecond, they overflow into the next millisecond, which preserves their order.
  */
 public final class HybridClock {
-    /** The default limit on how far an observed timestamp may be ahead of the wall clock: one minute. */
-    public static final long DEFAULT_MAX_AHEAD_MILLIS = 60_000;
-
     private final long maxAheadMillis;
     private final AtomicLong latest = new AtomicLong();
-
-    /** Creates a clock with the {@linkplain #DEFAULT_MAX_AHEAD_MILLIS default} limit. */
-    public HybridClock() {
-        this(DEFAULT_MAX_AHEAD_MILLIS);
-    }
 
     /**
      * Creates a clock.

@@ -140,7 +140,7 @@ final class HandoffModel {
     private void open(HandoffFallbackNode fallback) {
         fallback.run = ++runs;
         fallback.meters = new Meters();
-        fallback.hints = HintStore.open(
+        fallback.hints = new HintStore(
                 fallback.storage,
                 new HintBudget(HintOptions.DEFAULT, delta -> true),
                 fallback.run,

@@ -142,7 +142,7 @@ class HintBoundsTest {
         node.options = HintOptions.DEFAULT.withBounds(10_000, 1_000_000);
         node.restart(RUN);
         HintStore other =
-                HintStore.open(new TestStorage(), node.budget, RUN, partition -> false, node.meters, PlantedBugs.NONE);
+                new HintStore(new TestStorage(), node.budget, RUN, partition -> false, node.meters, PlantedBugs.NONE);
         assertThat(other.storeHint(A, REPLICA, bytes("k"), record(dot(1), "v".repeat(8_000)), DotSet.empty()))
                 .isEmpty();
         assertThat(fill(A)).isEqualTo(1);

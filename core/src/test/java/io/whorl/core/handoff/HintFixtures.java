@@ -53,7 +53,7 @@ final class HintFixtures {
     void restart(long incarnation) {
         meters = new Meters();
         budget = new HintBudget(options, delta -> true);
-        hints = HintStore.open(storage, budget, incarnation, partition -> true, meters, PlantedBugs.of(bug));
+        hints = new HintStore(storage, budget, incarnation, partition -> true, meters, PlantedBugs.of(bug));
     }
 
     static byte[] bytes(String text) {

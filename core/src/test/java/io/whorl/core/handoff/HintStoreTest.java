@@ -268,7 +268,7 @@ class HintStoreTest {
         HintBudget budget = new HintBudget(HintOptions.DEFAULT, delta -> true);
         node.storage.reads = 0;
         HintStore ofOneLane =
-                HintStore.open(node.storage, budget, RUN, partition -> partition == 5, new Meters(), PlantedBugs.NONE);
+                new HintStore(node.storage, budget, RUN, partition -> partition == 5, new Meters(), PlantedBugs.NONE);
 
         assertThat(budget.targets()).extracting(HintBudget.TargetHints::count).containsExactly(50L);
         assertThat(ofOneLane.bytes()).isEqualTo(budget.bytes());

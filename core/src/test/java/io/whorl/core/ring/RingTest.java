@@ -13,7 +13,7 @@ class RingTest {
     private static final NodeId B = new NodeId(2);
     private static final NodeId C = new NodeId(3);
 
-    private final Ring ring = Ring.of(List.of(List.of(A, B, C), List.of(C, A, B)));
+    private final Ring ring = new Ring(List.of(List.of(A, B, C), List.of(C, A, B)));
 
     @Test
     void the_first_n_are_primaries_and_the_rest_are_fallbacks() {
@@ -34,17 +34,17 @@ class RingTest {
 
     @Test
     void rings_with_equal_preference_lists_are_equal() {
-        Ring same = Ring.of(List.of(List.of(A, B, C), List.of(C, A, B)));
+        Ring same = new Ring(List.of(List.of(A, B, C), List.of(C, A, B)));
         assertThat(ring).isEqualTo(same).hasSameHashCodeAs(same).hasToString("Ring[2 partitions]");
-        assertThat(ring).isNotEqualTo(Ring.of(List.of(List.of(A, B, C), List.of(C, B, A))));
-        assertThat(ring).isNotEqualTo(Ring.of(List.of(List.of(A, B, C))));
+        assertThat(ring).isNotEqualTo(new Ring(List.of(List.of(A, B, C), List.of(C, B, A))));
+        assertThat(ring).isNotEqualTo(new Ring(List.of(List.of(A, B, C))));
     }
 
     @Test
     void copies_the_given_lists() {
         List<NodeId> list = new ArrayList<>(List.of(A, B));
         List<List<NodeId>> lists = new ArrayList<>(List.of(list));
-        Ring copy = Ring.of(lists);
+        Ring copy = new Ring(lists);
         list.set(0, C);
         lists.clear();
         assertThat(copy.preferenceList(0)).containsExactly(A, B);
@@ -55,22 +55,22 @@ class RingTest {
     void rejects_invalid_preference_lists() {
         List<NodeId> tooLong =
                 LongStream.rangeClosed(1, 33).mapToObj(NodeId::new).toList();
-        assertThatThrownBy(() -> Ring.of(List.of()))
+        assertThatThrownBy(() -> new Ring(List.of()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("power of two");
-        assertThatThrownBy(() -> Ring.of(List.of(List.of(A), List.of(A), List.of(A))))
+        assertThatThrownBy(() -> new Ring(List.of(List.of(A), List.of(A), List.of(A))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("power of two");
-        assertThatThrownBy(() -> Ring.of(List.of(List.of(A), List.of())))
+        assertThatThrownBy(() -> new Ring(List.of(List.of(A), List.of())))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("partition 1");
-        assertThatThrownBy(() -> Ring.of(List.of(List.of(A, B, A))))
+        assertThatThrownBy(() -> new Ring(List.of(List.of(A, B, A))))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("distinct nodes");
-        assertThatThrownBy(() -> Ring.of(List.of(tooLong)))
+        assertThatThrownBy(() -> new Ring(List.of(tooLong)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("distinct nodes");
-        assertThat(Ring.of(List.of(tooLong.subList(0, 32))).preferenceList(0)).hasSize(32);
+        assertThat(new Ring(List.of(tooLong.subList(0, 32))).preferenceList(0)).hasSize(32);
     }
 
     @Test

@@ -72,7 +72,7 @@ class HybridClockTest {
 
     @Test
     void accepts_timestamps_up_to_one_minute_ahead_by_default() {
-        HybridClock clock = new HybridClock();
+        HybridClock clock = new HybridClock(60_000);
         assertThat(clock.observe(HybridTimestamp.of(NOW + 60_001, 0), NOW)).isFalse();
         assertThat(clock.latest()).isZero();
         assertThat(clock.observe(HybridTimestamp.of(NOW + 60_000, 3), NOW)).isTrue();
@@ -85,8 +85,8 @@ class HybridClockTest {
 
     @Test
     void synchronized_clocks_order_events_that_are_a_microsecond_apart() {
-        HybridClock first = new HybridClock();
-        HybridClock second = new HybridClock();
+        HybridClock first = new HybridClock(60_000);
+        HybridClock second = new HybridClock(60_000);
         long now = MICROS * NOW;
         for (int i = 0; i < 2_500; i += 2) {
 
@@ -125,7 +125,7 @@ class HybridClockTest {
 
     @Test
     void threads_never_get_the_same_timestamp() throws Exception {
-        HybridClock clock = new HybridClock();
+        HybridClock clock = new HybridClock(60_000);
         Callable<List<Long>> task = () -> {
             List<Long> timestamps = new ArrayList<>();
             for (int i = 0; i < 20_000; i++) {

@@ -102,7 +102,7 @@ public final class ChangePlanner {
 
     private ClusterPlan plan(ClusterChange change) {
         ClusterState state = changes.newestState();
-        return plan(state, ChangePlan.of(state, change), () -> node.forecast(state, change));
+        return plan(state, ChangePlan.of(state, List.of(change)), () -> node.forecast(state, change));
     }
 
     private ClusterPlan plan(ClusterState state, ChangePlan plan, Supplier<List<DataLoss>> losses) {

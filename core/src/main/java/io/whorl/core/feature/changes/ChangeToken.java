@@ -100,10 +100,7 @@ public record ChangeToken(
         long bucket = in.varint();
         byte[] prefix = in.bytes();
         int first = (int) in.varint(Ring.MAX_PARTITIONS, "a partition");
-        List<Actor> actors = new ArrayList<>();
-        for (int remaining = in.count(MIN_ACTOR_BYTES, "actors"); remaining > 0; remaining--) {
-            actors.add(DotSetCodec.readActor(in));
-        }
+        List<Actor> actors = in.list(MIN_ACTOR_BYTES, "actors", () -> DotSetCodec.readActor(in));
         List<FollowPosition> positions = new ArrayList<>();
         for (long remaining = in.varint(Ring.MAX_PARTITIONS, "a count of partitions"); remaining > 0; remaining--) {
             long kind = in.varint(BELOW_FLOOR, "a kind of position");

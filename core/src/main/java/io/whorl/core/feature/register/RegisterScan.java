@@ -85,7 +85,7 @@ public final class RegisterScan implements RegisterRequestTable.ResponseListener
         }
     }
 
-    private RegisterScan(
+    public RegisterScan(
             RegisterContext context,
             ReplicaId id,
             RegisterRange range,
@@ -100,14 +100,9 @@ public final class RegisterScan implements RegisterRequestTable.ResponseListener
         this.tickNumber = context.requests().add(this);
     }
 
-    /** Starts a scan. The callback is notified of the outcome by the deadline. */
-    public static void begin(
-            RegisterContext context,
-            ReplicaId id,
-            RegisterRange range,
-            long deadline,
-            Callback<RegisterPage> callback) {
-        new RegisterScan(context, id, range, deadline, callback).listWithCurrentSlots();
+    /** Starts the scan. The callback is notified of the outcome by the deadline. */
+    public void begin() {
+        listWithCurrentSlots();
     }
 
     /**

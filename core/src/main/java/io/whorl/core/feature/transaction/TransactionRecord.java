@@ -4,7 +4,6 @@ import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.MalformedBytesException;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -34,12 +33,11 @@ record TransactionRecord(TransactionStatus status, List<ExpectedRegister> writes
         ByteReader in = new ByteReader(bytes);
         TransactionStatus[] statuses = TransactionStatus.values();
         TransactionStatus status = statuses[(int) in.varint(statuses.length - 1, "a status")];
-        List<ExpectedRegister> writes = new ArrayList<>();
-        for (int remaining = in.count(1, "registers"); remaining > 0; remaining--) {
+        List<ExpectedRegister> writes = in.list(1, "registers", () -> {
             RegisterAddress register = RegisterAddress.read(in);
             long version = in.varint(Long.MAX_VALUE, "a version");
-            writes.add(new ExpectedRegister(register, new ObservedVersion(version, in.u8() != 0)));
-        }
+            return new ExpectedRegister(register, new ObservedVersion(version, in.u8() != 0));
+        });
         in.expectEnd();
         return new TransactionRecord(status, writes);
     }

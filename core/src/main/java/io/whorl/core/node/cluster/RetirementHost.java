@@ -176,10 +176,8 @@ final class RetirementHost implements RetirementContext {
 
     private void report(NodeId from, FreezeReportRequest request) {
         Optional<RetirementState.Freeze> freeze =
-                context.state().flatMap(state -> state.retirement().freeze());
-        if (request.freeze() != 0
-                && freeze.filter(current -> current.number() == request.freeze())
-                        .isEmpty()) {
+                context.state().flatMap(state -> state.retirement().freeze(request.freeze()));
+        if (request.freeze() != 0 && freeze.isEmpty()) {
             return; // unknown here yet (the request is repeated), or already over
         }
         boolean isOwnIncarnationFrozen =

@@ -222,11 +222,7 @@ public final class LaneRetirement {
      * @return empty if the report cannot be computed or stored, or if hints refer to one of the incarnations
      */
     public Optional<List<ReplicaFingerprint>> report(long freeze, List<Long> incarnations) {
-        boolean known = freeze == 0
-                || retirements
-                        .freeze()
-                        .filter(current -> current.number() == freeze)
-                        .isPresent();
+        boolean known = freeze == 0 || retirements.freeze(freeze).isPresent();
         LongPredicate isRelevant = incarnation ->
                 retirements.numberOf(incarnation) != 0 || (freeze == 0 && incarnations.contains(incarnation));
 

@@ -116,21 +116,21 @@ public final class ReplicaService {
         if (shard.requests().isStopped()) {
             return; // A stopped lane does not respond.
         }
-        if (request instanceof ReplicaMessage.Read read) {
+        if (request instanceof IndexMessage.ScanIndex scan) {
+            queries.runForPeer(delivery, scan, () -> scanIndex(delivery, scan));
+        } else if (access.isStale(delivery, request)) {
+            access.rejectStale(delivery, request);
+        } else if (request instanceof ReplicaMessage.Read read) {
             read(delivery, read);
         } else if (request instanceof LaneProbe probe) {
-            answer(delivery, probe);
-        } else if (request instanceof IndexMessage.ScanIndex scan) {
-            queries.runForPeer(delivery, scan, () -> scanIndex(delivery, scan));
+            shard.respond(delivery, new LaneProbeResponse(probe.request(), probe.partition(), false));
         } else {
             scan(delivery, (ScanMessage.ScanKeys) request);
         }
     }
 
     private void scan(Delivery delivery, ScanMessage.ScanKeys scan) {
-        if (access.isStale(delivery, scan)) {
-            access.rejectStale(delivery, scan);
-        } else if (!access.isReader(scan.replica())) {
+        if (!access.isReader(scan.replica())) {
             access.rejectNotReplicaNode(delivery, scan);
         } else {
             access.read(
@@ -155,18 +155,8 @@ public final class ReplicaService {
         }
     }
 
-    private void answer(Delivery delivery, LaneProbe probe) {
-        if (access.isStale(delivery, probe)) {
-            access.rejectStale(delivery, probe);
-        } else {
-            shard.respond(delivery, new LaneProbeResponse(probe.request(), probe.partition(), false));
-        }
-    }
-
     private void read(Delivery delivery, ReplicaMessage.Read read) {
-        if (access.isStale(delivery, read)) {
-            access.rejectStale(delivery, read);
-        } else if (!access.isReader(read.replica())
+        if (!access.isReader(read.replica())
                 && delivery.epoch() < read.replica().bucket()) {
             // A bucket's number is the epoch of its creation. A coordinator with an older epoch has guessed the replica
             // nodes. It could mistake this node for one, and the lack of hints here for the absence of the key.

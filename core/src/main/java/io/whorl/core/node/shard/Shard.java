@@ -172,7 +172,7 @@ public final class Shard {
                 lane, storage, options.nanos(NodeOptions.SYNC_INTERVAL), nodeContext.lifecycle()::fail);
         commits = new GroupCommit(lane, storage, this::onQuarantine);
         StoppedReads stops = new StoppedReads(storage, ownsPartition, directReads::stopPartition);
-        HintStore hints = HintStore.open(
+        HintStore hints = new HintStore(
                 storage,
                 services.hintBudget(),
                 nodeContext.incarnation(),

@@ -19,14 +19,8 @@ final class AssignmentCosts {
     private final int[][] costs;
     private final int defaultCost;
 
-    private AssignmentCosts(int[][] listed, int[][] costs, int defaultCost) {
-        this.listed = listed;
-        this.costs = costs;
-        this.defaultCost = defaultCost;
-    }
-
     /**
-     * Returns the costs for choosing the primaries for one N. They combine three penalties: for moving a replica, for
+     * Computes the costs for choosing the primaries for one N. They combine three penalties: for moving a replica, for
      * deviating from the guide, and for the node's previous rank. The rank penalty is the smallest, and makes the
      * solver prefer the nodes that came first in the previous list, which leaves more choice for the other values of N.
      *
@@ -35,9 +29,9 @@ final class AssignmentCosts {
      * @param guide the nodes to prefer
      * @param within for each partition the only nodes that are allowed, or null if all are
      */
-    static AssignmentCosts of(PreviousRanks before, int replicas, Guide guide, int[][] within) {
-        int[][] listed = new int[before.partitions()][];
-        int[][] costs = new int[before.partitions()][];
+    AssignmentCosts(PreviousRanks before, int replicas, Guide guide, int[][] within) {
+        this.listed = new int[before.partitions()][];
+        this.costs = new int[before.partitions()][];
         for (int partition = 0; partition < listed.length; partition++) {
             listed[partition] =
                     within == null ? union(before.nodes(partition), guide.nodes(partition)) : within[partition];
@@ -48,8 +42,7 @@ final class AssignmentCosts {
                 costs[partition][i] = (rank >= replicas ? MOVE_COST : 0) + guidePenalty + rank;
             }
         }
-        return new AssignmentCosts(
-                listed, costs, within == null ? MOVE_COST + guide.cost() + before.ranks() : FORBIDDEN);
+        this.defaultCost = within == null ? MOVE_COST + guide.cost() + before.ranks() : FORBIDDEN;
     }
 
     /**

@@ -26,15 +26,6 @@ final class FairShares {
     private final int[] min;
     private final int[] max;
 
-    private FairShares(PlacementNodes nodes, int partitions) {
-        this.nodes = nodes;
-        this.partitions = partitions;
-        this.numerators = new long[nodes.count()];
-        this.denominators = new long[nodes.count()];
-        this.min = new int[nodes.count()];
-        this.max = new int[nodes.count()];
-    }
-
     /**
      * Computes the shares.
      *
@@ -42,15 +33,19 @@ final class FairShares {
      * @param quotas the zones' quotas for N
      * @param partitions Q
      */
-    static FairShares of(PlacementNodes nodes, ZoneQuotas quotas, int partitions) {
-        FairShares shares = new FairShares(nodes, partitions);
-        shares.divideAmongZones(quotas);
+    FairShares(PlacementNodes nodes, ZoneQuotas quotas, int partitions) {
+        this.nodes = nodes;
+        this.partitions = partitions;
+        this.numerators = new long[nodes.count()];
+        this.denominators = new long[nodes.count()];
+        this.min = new int[nodes.count()];
+        this.max = new int[nodes.count()];
+        divideAmongZones(quotas);
         for (int node = 0; node < nodes.count(); node++) {
-            long denominator = shares.denominators[node];
-            shares.min[node] = Math.toIntExact(shares.numerators[node] / denominator);
-            shares.max[node] = Math.toIntExact((shares.numerators[node] + denominator - 1) / denominator);
+            long denominator = denominators[node];
+            min[node] = Math.toIntExact(numerators[node] / denominator);
+            max[node] = Math.toIntExact((numerators[node] + denominator - 1) / denominator);
         }
-        return shares;
     }
 
     /** Returns the node's fair share, rounded down. */

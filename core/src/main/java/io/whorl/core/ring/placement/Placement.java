@@ -95,7 +95,7 @@ public final class Placement {
         for (int partition = 0; partition < partitions; partition++) {
             lists.add(fallbacks.listAfter(primaries[partition], partition));
         }
-        return Ring.of(lists);
+        return new Ring(lists);
     }
 
     static int balancedRanks(PlacementNodes nodes) {

@@ -28,7 +28,7 @@ final class PlacementTarget {
         int[][] noNodes = new int[before.partitions()][0];
         for (int n = 1; n <= shares.length; n++) {
             quotas[n - 1] = ZoneQuotas.of(nodes, n, bugs);
-            shares[n - 1] = FairShares.of(nodes, quotas[n - 1], before.partitions());
+            shares[n - 1] = new FairShares(nodes, quotas[n - 1], before.partitions());
             sets[n - 1] = choose(n, noNodes, Guide.NONE, null, 0);
             minMoves[n - 1] = before.moves(sets[n - 1], n);
         }
@@ -77,7 +77,7 @@ final class PlacementTarget {
      * {@code within} is null, is a subset of {@code within}.
      */
     int[][] choose(int n, int[][] fixed, Guide guide, int[][] within, int salt) {
-        AssignmentCosts costs = AssignmentCosts.of(before, n, guide, within);
+        AssignmentCosts costs = new AssignmentCosts(before, n, guide, within);
         return new SlotAssignment(nodes, shares[n - 1], costs, fixed, n - fixed[0].length, quotas[n - 1], salt).solve();
     }
 }

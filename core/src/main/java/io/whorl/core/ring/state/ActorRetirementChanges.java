@@ -47,8 +47,7 @@ final class ActorRetirementChanges {
      * membership has not changed since.
      */
     ChangeVerdict retire(ClusterChange.RetireIncarnations change) {
-        Optional<RetirementState.Freeze> freeze =
-                draft.retirement.freeze().filter(current -> current.number() == change.number());
+        Optional<RetirementState.Freeze> freeze = draft.retirement.freeze(change.number());
         if (freeze.isEmpty()) {
             return ClusterChange.ALREADY_APPLIED;
         }
@@ -62,10 +61,7 @@ final class ActorRetirementChanges {
     }
 
     ChangeVerdict lift(ClusterChange.LiftFreeze change) {
-        if (draft.retirement
-                .freeze()
-                .filter(current -> current.number() == change.number())
-                .isEmpty()) {
+        if (draft.retirement.freeze(change.number()).isEmpty()) {
             return ClusterChange.ALREADY_APPLIED;
         }
         draft.retirement = new RetirementState(draft.retirement.retired(), Optional.empty());

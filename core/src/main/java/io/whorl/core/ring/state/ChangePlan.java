@@ -47,12 +47,10 @@ public record ChangePlan(
         buckets = List.copyOf(buckets);
     }
 
-    /** Returns the plan for applying a change to the latest state. The plan for a rejected change has no moves. */
-    public static ChangePlan of(ClusterState state, ClusterChange change) {
-        return of(state, List.of(change));
-    }
-
-    /** Returns the plan for several changes, of which only the last can be rejected. Its verdict is the plan's. */
+    /**
+     * Returns the plan for applying changes to the latest state. Only the last can be rejected, and its verdict is the
+     * plan's. The plan for a rejected change has no moves.
+     */
     public static ChangePlan of(ClusterState state, List<ClusterChange> changes) {
         ClusterStateDraft draft = new ClusterStateDraft(state);
         Map<NodeId, Long> before = replicaCounts(draft, draft.members);
@@ -68,7 +66,7 @@ public record ChangePlan(
                 moves,
                 before,
                 replicaCounts(draft, members),
-                Ring.of(draft.preferenceLists),
+                new Ring(draft.preferenceLists),
                 members,
                 draft.buckets);
     }

@@ -69,10 +69,7 @@ public final class ClusterStateDraft {
         this.members = new ArrayList<>(before.members());
         this.removed = new ArrayList<>(before.removed());
         this.buckets = new ArrayList<>(before.buckets());
-        this.preferenceLists = new ArrayList<>();
-        for (int partition = 0; partition < layout.ring().partitions(); partition++) {
-            preferenceLists.add(layout.ring().preferenceList(partition));
-        }
+        this.preferenceLists = new ArrayList<>(layout.ring().preferenceLists());
         this.moves = new ArrayList<>(layout.moves());
         this.formerReplicas = new ArrayList<>(layout.formerReplicas());
         this.resizes = new ArrayList<>(layout.resizes());
@@ -149,7 +146,7 @@ public final class ClusterStateDraft {
                 members,
                 removed,
                 buckets,
-                new Layout(Ring.of(preferenceLists), target, moves, formerReplicas, resizes, slotChangeEpochs),
+                new Layout(new Ring(preferenceLists), target, moves, formerReplicas, resizes, slotChangeEpochs),
                 voters,
                 retirement,
                 level,

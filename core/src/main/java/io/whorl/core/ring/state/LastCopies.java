@@ -108,7 +108,7 @@ public final class LastCopies {
      * Returns true if a member is removed. Only a removal loses copies, and the member stays in the state until its
      * slots have been rebuilt.
      */
-    private static boolean hasRemovedMember(ClusterState state) {
+    static boolean hasRemovedMember(ClusterState state) {
         return state.members().stream().anyMatch(member -> member.status() == Member.MembershipStatus.REMOVED);
     }
 
@@ -161,8 +161,6 @@ public final class LastCopies {
     }
 
     private static boolean isRemoved(ClusterState state, NodeId node) {
-        return state.member(node)
-                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
-                .isEmpty();
+        return state.member(node).isEmpty() || state.has(node, Member.MembershipStatus.REMOVED);
     }
 }

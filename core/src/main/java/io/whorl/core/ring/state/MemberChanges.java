@@ -258,13 +258,12 @@ final class MemberChanges {
     }
 
     private Ring latestRing() {
-        return draft.target.orElseGet(() -> Ring.of(draft.preferenceLists));
+        return draft.target.orElseGet(() -> new Ring(draft.preferenceLists));
     }
 
     private static Ring substituted(Ring ring, NodeId node, NodeId replacement) {
         List<List<NodeId>> lists = new ArrayList<>();
-        for (int partition = 0; partition < ring.partitions(); partition++) {
-            List<NodeId> list = ring.preferenceList(partition);
+        for (List<NodeId> list : ring.preferenceLists()) {
             int rank = list.indexOf(node);
             boolean listed = list.contains(replacement);
             lists.add(
@@ -272,7 +271,7 @@ final class MemberChanges {
                             ? list
                             : PreferenceListSteps.replaced(list, rank, replacement));
         }
-        return Ring.of(lists);
+        return new Ring(lists);
     }
 
     private void planTarget(Ring previous) {

@@ -30,7 +30,7 @@ public final class RebalanceProgress {
      */
     public static int slotsToRebuild(ClusterState state, Predicate<NodeId> nodes) {
         boolean hasLostSlots = state.layout().moves().stream().anyMatch(move -> move.phase() == MovePhase.EXCLUDED)
-                || state.members().stream().anyMatch(member -> member.status() == Member.MembershipStatus.REMOVED);
+                || LastCopies.hasRemovedMember(state);
         return !hasLostSlots
                 ? 0
                 : (int) ChangePlan.remainingMoves(new ClusterStateDraft(state)).stream()

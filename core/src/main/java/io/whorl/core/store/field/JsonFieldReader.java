@@ -67,11 +67,6 @@ public final class JsonFieldReader {
         return isNumber ? Integer.parseInt(step) : NO_ELEMENT;
     }
 
-    /** Returns the {@linkplain FieldTerms#terms terms} of a value with a short key. */
-    public List<byte[]> terms(byte[] value) {
-        return read(0, value).terms();
-    }
-
     /** Reads a value whose key has the given length. */
     public FieldTerms read(int keyBytes, byte[] value) {
         ValuePass pass = new ValuePass(value, keyBytes > MAX_SHORT_KEY_BYTES ? MAX_TERMS_OF_LONG_KEY : MAX_TERMS);

@@ -45,7 +45,7 @@ class LaneRetirementTest {
         replicas.add(replica);
         replica.write(new byte[] {1}, Mutation.put(new byte[] {2}, 0), 1);
         HintBudget budget = new HintBudget(HintOptions.DEFAULT, delta -> true);
-        HintStore hints = HintStore.open(storage, budget, 2, partition -> true, new Meters(1), PlantedBugs.NONE);
+        HintStore hints = new HintStore(storage, budget, 2, partition -> true, new Meters(1), PlantedBugs.NONE);
         return new LaneRetirement(replicas, hints, PlantedBugs.NONE);
     }
 

@@ -139,7 +139,7 @@ class FairSharesTest {
     }
 
     private static FairShares shares(PlacementNodes nodes, int n, int partitions) {
-        return FairShares.of(nodes, ZoneQuotas.of(nodes, n, PlantedBugs.NONE), partitions);
+        return new FairShares(nodes, ZoneQuotas.of(nodes, n, PlantedBugs.NONE), partitions);
     }
 
     private static List<Integer> minShares(FairShares shares, PlacementNodes nodes) {

@@ -132,7 +132,7 @@ class PlacementZonesTest {
     @Test
     void three_replicas_in_one_zone_and_one_in_the_other_are_a_violation_unless_that_zone_has_one_node() {
         List<Member> members = inZones(5, "a", "a", "a", "b", "b");
-        Ring ring = Ring.of(List.of(members.stream().map(Member::id).toList()));
+        Ring ring = new Ring(List.of(members.stream().map(Member::id).toList()));
         assertThat(Placement.violations(ring, members, 4)).containsExactly(new ZoneSpreadViolation(0, List.of("a")));
         assertThat(Placement.violations(ring, members.subList(0, 4), 4)).isEmpty();
     }
@@ -175,7 +175,7 @@ class PlacementZonesTest {
     void violations_list_the_partitions_and_the_repeated_zones() {
         List<Member> members = inZones(4, "a", "a", "b", "");
         List<NodeId> ids = members.stream().map(Member::id).toList();
-        Ring ring = Ring.of(List.of(
+        Ring ring = new Ring(List.of(
                 List.of(ids.get(0), ids.get(1), ids.get(2)),
                 List.of(ids.get(0), ids.get(2), ids.get(3)),
                 List.of(ids.get(2), ids.get(1), ids.get(0)),
@@ -192,12 +192,12 @@ class PlacementZonesTest {
     @Test
     void moves_counts_the_replicas_that_are_new_to_their_nodes() {
         List<NodeId> ids = inZones(3, "").stream().map(Member::id).toList();
-        Ring from = Ring.of(List.of(List.of(ids.get(0), ids.get(1)), List.of(ids.get(1), ids.get(2))));
-        Ring to = Ring.of(List.of(List.of(ids.get(1), ids.get(0)), List.of(ids.get(1), ids.get(0))));
+        Ring from = new Ring(List.of(List.of(ids.get(0), ids.get(1)), List.of(ids.get(1), ids.get(2))));
+        Ring to = new Ring(List.of(List.of(ids.get(1), ids.get(0)), List.of(ids.get(1), ids.get(0))));
         assertThat(moves(from, to, 1)).isEqualTo(1);
         assertThat(moves(from, to, 2)).isEqualTo(1);
         assertThat(moves(from, from, 2)).isZero();
-        Ring other = Ring.of(List.of(List.of(ids.get(0))));
+        Ring other = new Ring(List.of(List.of(ids.get(0))));
         assertThatThrownBy(() -> moves(from, other, 1))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("2 and 1 partitions");
@@ -249,7 +249,7 @@ class PlacementZonesTest {
         for (int n = 1; n <= Placement.balancedRanks(nodes); n++) {
             String description = "seed " + seed + ", " + members.size() + " members, N=" + n;
             assertThat(Placement.violations(ring, members, n)).as(description).isEmpty();
-            FairShares shares = FairShares.of(nodes, ZoneQuotas.of(nodes, n, PlantedBugs.NONE), ring.partitions());
+            FairShares shares = new FairShares(nodes, ZoneQuotas.of(nodes, n, PlantedBugs.NONE), ring.partitions());
             for (int node = 0; node < nodes.count(); node++) {
                 assertThat(PlacementTest.partitionsOf(ring, nodes.id(node), n).size())
                         .as(description)

@@ -53,7 +53,7 @@ class SlotAssignmentTest {
             nodes = PlacementNodes.of(members);
             n = random.nextInt(1, Math.min(4, members.size()) + 1);
             quotas = ZoneQuotas.of(nodes, n, PlantedBugs.NONE);
-            shares = FairShares.of(nodes, quotas, PARTITIONS);
+            shares = new FairShares(nodes, quotas, PARTITIONS);
             Optional<Ring> previous = random.nextInt(3) == 0 ? Optional.empty() : Optional.of(anyRing(members, random));
             PreviousRanks before = new PreviousRanks(nodes, PARTITIONS, Math.min(5, nodes.count()), previous);
             int[][] guide = new int[PARTITIONS][];
@@ -66,7 +66,7 @@ class SlotAssignmentTest {
             AssignmentCosts.Guide[] guides = {
                 AssignmentCosts.Guide.NONE, AssignmentCosts.Guide.weak(guide), AssignmentCosts.Guide.strong(guide),
             };
-            costs = AssignmentCosts.of(before, n, guides[random.nextInt(3)], null);
+            costs = new AssignmentCosts(before, n, guides[random.nextInt(3)], null);
             if (n > 1 && random.nextBoolean()) {
                 for (int partition = 0; partition < PARTITIONS; partition++) {
                     fixed[partition] = new int[] {random.nextInt(nodes.count())};
@@ -159,7 +159,7 @@ class SlotAssignmentTest {
                 }
                 lists.add(List.copyOf(subset));
             }
-            return Ring.of(lists);
+            return new Ring(lists);
         }
     }
 }

@@ -41,7 +41,7 @@ class ChangePlanTest {
             begin(seed);
             applyUnfinishedChanges();
             ClusterChange change = anyChange();
-            ChangePlan plan = ChangePlan.of(state, change);
+            ChangePlan plan = ChangePlan.of(state, List.of(change));
             ChangeApplication result = state.after(change);
             assertThat(plan.verdict()).as("case " + seed).isEqualTo(result.verdict());
             if (result.verdict() instanceof ChangeRejected) {
@@ -70,7 +70,7 @@ class ChangePlanTest {
     @Test
     void a_rejected_change_has_no_moves() {
         begin(1);
-        ChangePlan plan = ChangePlan.of(state, new ClusterChange.Remove(new NodeId(99)));
+        ChangePlan plan = ChangePlan.of(state, List.of(new ClusterChange.Remove(new NodeId(99))));
         assertThat(plan.verdict()).isInstanceOf(ChangeRejected.class);
         assertThat(plan.moves()).isEmpty();
         assertThat(plan.before()).isEqualTo(plan.after());
@@ -85,7 +85,7 @@ class ChangePlanTest {
                 256,
                 List.of(new BucketDefinition(1, "b", BucketOptions.defaults())));
         NodeId fourth = newMember(4).id();
-        ChangePlan plan = ChangePlan.of(state, new ClusterChange.Admit(newMember(4), Optional.empty()));
+        ChangePlan plan = ChangePlan.of(state, List.of(new ClusterChange.Admit(newMember(4), Optional.empty())));
         assertThat(plan.after())
                 .hasSize(4)
                 .allSatisfy((node, replicas) -> assertThat(replicas).isEqualTo(192));

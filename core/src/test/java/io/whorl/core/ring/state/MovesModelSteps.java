@@ -334,7 +334,7 @@ final class MovesModelSteps {
         Layout current = state.layout();
         Layout next = new Layout(
                 current.ring(),
-                Optional.of(Ring.of(List.of(order))),
+                Optional.of(new Ring(List.of(order))),
                 current.moves(),
                 current.formerReplicas(),
                 current.resizes(),

@@ -53,7 +53,7 @@ class NewLineageTest {
                     assertThat(after.layout().slotChangeEpoch(partition)).isEqualTo(after.epoch());
                 }
             }
-            ChangePlan plan = ChangePlan.of(after, new ClusterChange.Leave(new NodeId(-1)));
+            ChangePlan plan = ChangePlan.of(after, List.of(new ClusterChange.Leave(new NodeId(-1))));
             assertThat(plan.verdict()).isInstanceOf(ChangeRejected.class);
         }
     }

@@ -57,7 +57,7 @@ class ZonedMovesTest {
             ClusterState joined = state.after(join).state();
             for (ClusterChange change :
                     List.of(join, new ClusterChange.Leave(members.get(1).id()))) {
-                assertThat(ChangePlan.of(state, change).moves())
+                assertThat(ChangePlan.of(state, List.of(change)).moves())
                         .filteredOn(move -> move.buckets().contains(bucket))
                         .isNotEmpty()
                         .allSatisfy(move -> assertThat(move.outgoing().map(joined::zoneOf))
@@ -71,7 +71,7 @@ class ZonedMovesTest {
         List<Member> members = members(8, 2, 1);
         ClusterState state = unevenCluster(members, 4);
 
-        ChangePlan plan = ChangePlan.of(state, new ClusterChange.Rebalance());
+        ChangePlan plan = ChangePlan.of(state, List.of(new ClusterChange.Rebalance()));
 
         assertThat(Placement.isEven(plan.ring(), members)).isTrue();
         assertThat(plan.after().values()).containsOnly(PARTITIONS / 2L);
@@ -95,7 +95,7 @@ class ZonedMovesTest {
         assertThat(later.layout().target()).isEmpty();
         assertThat(later.ring()).isEqualTo(state.ring());
 
-        ChangePlan plan = ChangePlan.of(later, new ClusterChange.Reweigh(node, 2));
+        ChangePlan plan = ChangePlan.of(later, List.of(new ClusterChange.Reweigh(node, 2)));
         assertThat(Placement.isEven(plan.ring(), members)).isTrue();
     }
 }

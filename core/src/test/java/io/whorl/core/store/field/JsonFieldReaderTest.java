@@ -20,7 +20,7 @@ class JsonFieldReaderTest {
 
     private static List<String> hex(IndexField<?> field, byte[] json) {
         return new JsonFieldReader(field)
-                .terms(json).stream().map(HexFormat.of()::formatHex).toList();
+                .read(0, json).terms().stream().map(HexFormat.of()::formatHex).toList();
     }
 
     private static List<String> hex(IndexField<?> field, String json) {

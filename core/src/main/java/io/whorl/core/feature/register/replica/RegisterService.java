@@ -200,7 +200,7 @@ public final class RegisterService {
     public void scan(ReplicaId id, RegisterRange range, long deadlineNanos, Callback<RegisterPage> callback) {
         WaitingOperation<RegisterPage> waiting = new WaitingOperation<>(true, callback);
         inFlight.add(waiting);
-        RegisterScan.begin(context, id, range, deadlineNanos, waiting);
+        new RegisterScan(context, id, range, deadlineNanos, waiting).begin();
     }
 
     /**

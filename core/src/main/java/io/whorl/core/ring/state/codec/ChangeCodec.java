@@ -11,7 +11,6 @@ import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.MalformedBytesException.MalformationType;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -162,7 +161,7 @@ public final class ChangeCodec {
             case 10 -> new ClusterChange.Replace(node(in), node(in));
             case 11 -> new ClusterChange.BeginMoves(node(in), (int) in.varint(Integer.MAX_VALUE, "a number of moves"));
             case 12 -> new ClusterChange.ExcludeSource(move(in));
-            case 13 -> new ClusterChange.FinishMoves(moves(in));
+            case 13 -> new ClusterChange.FinishMoves(in.list(MIN_MOVE_BYTES, "moves", () -> move(in)));
             case 14 -> new ClusterChange.AbortMove(move(in));
             case 15 -> new ClusterChange.ReplicasDropped(node(in), partitions(in));
             case 16 ->
@@ -197,30 +196,14 @@ public final class ChangeCodec {
         return (int) in.varint(Ring.MAX_PARTITIONS - 1, "a partition");
     }
 
-    private static List<ClusterChange.MoveId> moves(ByteReader in) {
-        int count = in.count(MIN_MOVE_BYTES, "moves");
-        List<ClusterChange.MoveId> moves = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            moves.add(move(in));
-        }
-        return moves;
-    }
-
     private static List<ClusterChange.DroppedPartition> partitions(ByteReader in) {
-        int count = in.count(1, "partitions");
-        List<ClusterChange.DroppedPartition> slots = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            slots.add(new ClusterChange.DroppedPartition(partition(in), 0));
-        }
-        return slots;
+        return in.list(1, "partitions", () -> new ClusterChange.DroppedPartition(partition(in), 0));
     }
 
     private static List<ClusterChange.DroppedPartition> partitionsWithEpochs(ByteReader in) {
-        int count = in.count(MIN_MOVE_BYTES, "partitions");
-        List<ClusterChange.DroppedPartition> slots = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            slots.add(new ClusterChange.DroppedPartition(partition(in), in.varint(Long.MAX_VALUE, "an epoch")));
-        }
-        return slots;
+        return in.list(
+                MIN_MOVE_BYTES,
+                "partitions",
+                () -> new ClusterChange.DroppedPartition(partition(in), in.varint(Long.MAX_VALUE, "an epoch")));
     }
 }

@@ -14,7 +14,6 @@ import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.MalformedBytesException.MalformationType;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -125,22 +124,12 @@ public final class ClusterStateCodec {
         long lineage = in.i64();
         String name = in.text();
         long epoch = in.varint(Long.MAX_VALUE, "an epoch");
-        int memberCount = in.count(MIN_MEMBER_BYTES, "members");
-        List<Member> members = new ArrayList<>();
-        for (int i = 0; i < memberCount; i++) {
-            members.add(readMember(in));
-        }
-        int removedCount = in.count(NODE_BYTES, "removed nodes");
-        List<NodeId> removed = new ArrayList<>();
-        for (int i = 0; i < removedCount; i++) {
-            removed.add(new NodeId(in.i64()));
-        }
-        int bucketCount = in.count(BucketCodec.MIN_BUCKET_BYTES, "buckets");
-        List<BucketDefinition> buckets = new ArrayList<>();
-        for (int i = 0; i < bucketCount; i++) {
+        List<Member> members = in.list(MIN_MEMBER_BYTES, "members", () -> readMember(in));
+        List<NodeId> removed = in.list(NODE_BYTES, "removed nodes", () -> new NodeId(in.i64()));
+        List<BucketDefinition> buckets = in.list(BucketCodec.MIN_BUCKET_BYTES, "buckets", () -> {
             BucketDefinition bucket = BucketCodec.read(in);
-            buckets.add(level >= ClusterLevel.INDEXES ? bucket.withIndexes(BucketCodec.readIndexes(in)) : bucket);
-        }
+            return level >= ClusterLevel.INDEXES ? bucket.withIndexes(BucketCodec.readIndexes(in)) : bucket;
+        });
         Layout layout = LayoutCodec.read(in, members);
         List<NodeId> voters = LayoutCodec.readNodes(in, members, "voters");
         RetirementState retirement =

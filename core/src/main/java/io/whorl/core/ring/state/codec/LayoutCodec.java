@@ -48,9 +48,7 @@ final class LayoutCodec {
     static void write(ByteWriter out, Layout layout, Map<NodeId, Integer> indexes) {
         Ring ring = layout.ring();
         out.varint(ring.partitions());
-        for (int partition = 0; partition < ring.partitions(); partition++) {
-            write(out, ring.preferenceList(partition), indexes);
-        }
+        ring.preferenceLists().forEach(list -> write(out, list, indexes));
         for (int partition = 0; partition < ring.partitions(); partition++) {
             out.varint(layout.slotChangeEpoch(partition));
         }
@@ -96,12 +94,8 @@ final class LayoutCodec {
     }
 
     static Layout read(ByteReader in, List<Member> members) {
-        int partitions = in.count(MIN_LIST_BYTES, "partitions");
-        List<List<NodeId>> lists = new ArrayList<>();
-        for (int i = 0; i < partitions; i++) {
-            lists.add(readNodes(in, members, "owners"));
-        }
-        Ring ring = Ring.of(lists);
+        Ring ring = new Ring(in.list(MIN_LIST_BYTES, "partitions", () -> readNodes(in, members, "owners")));
+        int partitions = ring.partitions();
         long[] slotChangeEpochs = new long[partitions];
         for (int i = 0; i < partitions; i++) {
             slotChangeEpochs[i] = in.varint(Long.MAX_VALUE, "an epoch");
@@ -131,13 +125,11 @@ final class LayoutCodec {
             List<NodeId> list = readNodes(in, members, "target owners");
             lists.add(list.isEmpty() ? ring.preferenceList(i) : list);
         }
-        return Ring.of(lists);
+        return new Ring(lists);
     }
 
     private static List<Move> moves(ByteReader in, List<Member> members) {
-        int count = in.count(MIN_MOVE_BYTES, "moves");
-        List<Move> moves = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
+        return in.list(MIN_MOVE_BYTES, "moves", () -> {
             int partition = partition(in);
             long bucket = in.varint(Long.MAX_VALUE, "a bucket number");
             int rank = (int) in.varint(Ring.MAX_LIST_LENGTH, "a rank");
@@ -147,16 +139,15 @@ final class LayoutCodec {
                 throw new MalformedBytesException(
                         MalformationType.UNKNOWN_FORMAT, "a phase with code " + phase, offset, "0 to 4");
             }
-            moves.add(new Move(
+            return new Move(
                     partition,
                     bucket,
                     rank,
                     PHASES[phase],
                     optionalNode(in, members),
                     optionalNode(in, members),
-                    in.varint(Long.MAX_VALUE, "an epoch")));
-        }
-        return moves;
+                    in.varint(Long.MAX_VALUE, "an epoch"));
+        });
     }
 
     private static int partition(ByteReader in) {
@@ -171,24 +162,19 @@ final class LayoutCodec {
     }
 
     private static List<FormerReplica> formerReplicas(ByteReader in, List<Member> members) {
-        int count = in.count(MIN_FORMER_REPLICA_BYTES, "former replicas");
-        List<FormerReplica> formerReplicas = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
+        return in.list(MIN_FORMER_REPLICA_BYTES, "former replicas", () -> {
             int partition = partition(in);
             NodeId node = members.get((int) in.varint(members.size() - 1L, "a member index"))
                     .id();
             long bucket = in.varint(Long.MAX_VALUE, "a bucket number");
             int above = (int) in.varint(Ring.MAX_LIST_LENGTH, "a number of slots");
             int upTo = (int) in.varint(Ring.MAX_LIST_LENGTH, "a number of slots");
-            formerReplicas.add(new FormerReplica(partition, node, bucket, above, upTo == 0 ? Integer.MAX_VALUE : upTo));
-        }
-        return formerReplicas;
+            return new FormerReplica(partition, node, bucket, above, upTo == 0 ? Integer.MAX_VALUE : upTo);
+        });
     }
 
     private static List<BucketResize> resizes(ByteReader in, int partitions) {
-        int count = in.count(MIN_RESIZE_BYTES, "bucket resizes");
-        List<BucketResize> resizes = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
+        return in.list(MIN_RESIZE_BYTES, "bucket resizes", () -> {
             long bucket = in.varint(Long.MAX_VALUE, "a bucket number");
             int read = (int) in.varint(Ring.MAX_LIST_LENGTH, "R");
             int write = (int) in.varint(Ring.MAX_LIST_LENGTH, "W");
@@ -196,15 +182,12 @@ final class LayoutCodec {
             for (int partition = 0; partition < partitions; partition++) {
                 slotCounts.add((int) in.varint(Ring.MAX_LIST_LENGTH, "a number of slots"));
             }
-            resizes.add(new BucketResize(bucket, read, write, slotCounts));
-        }
-        return resizes;
+            return new BucketResize(bucket, read, write, slotCounts);
+        });
     }
 
     static List<NodeId> readNodes(ByteReader in, List<Member> members, String description) {
-        int count = in.count(1, description);
-        List<NodeId> nodes = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
+        return in.list(1, description, () -> {
             int offset = in.offset();
             long index = in.varint();
             if (index < 0 || index >= members.size()) {
@@ -214,8 +197,7 @@ final class LayoutCodec {
                         offset,
                         "one of the " + members.size() + " members");
             }
-            nodes.add(members.get((int) index).id());
-        }
-        return nodes;
+            return members.get((int) index).id();
+        });
     }
 }
