@@ -142,6 +142,9 @@ public final class SlotCover {
      * @param covered the writers that are covered by any node
      */
     int maxFilledWithoutMatching(long covered, int spare) {
+        if (spare == 0) {
+            return countCoveredSlots(covered);
+        }
         int filled = 0;
         int spareLeft = spare;
         for (int missing = 0, unvisited = slots.length; unvisited > 0 && missing <= spareLeft; missing++) {

@@ -55,7 +55,7 @@ final class SiblingList extends AbstractList<Sibling> implements RandomAccess {
 
     @Override
     public Sibling get(int index) {
-        return Objects.checkIndex(index, size()) == 0 ? first : rest[index - 1];
+        return index == 0 && first != null ? first : rest[index - 1];
     }
 
     @Override
