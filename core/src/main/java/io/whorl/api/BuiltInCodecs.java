@@ -3,11 +3,9 @@ package io.whorl.api;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.UUID;
 import java.util.function.Function;
 
@@ -35,6 +33,7 @@ final class BuiltInCodecs {
     static final Codec<UUID> UUIDS = Codec.of(BuiltInCodecs::encodeUuid, BuiltInCodecs::decodeUuid);
     static final Codec<Instant> INSTANT = Codec.of(BuiltInCodecs::encodeInstant, BuiltInCodecs::decodeInstant);
 
+    private static final int REPLACEMENT_CHARACTER = 0xfffd;
     private static final int UUID_BYTES = 2 * Long.BYTES;
     private static final int INSTANT_BYTES = Long.BYTES + Integer.BYTES;
 
@@ -88,32 +87,21 @@ final class BuiltInCodecs {
         return Instant.ofEpochSecond(seconds, nanos);
     }
 
+    /** String replaces what it cannot convert. Detecting that afterwards costs far less than a CharsetEncoder. */
     private static byte[] encodeUtf8(String text) {
-        try {
-            ByteBuffer encoded = StandardCharsets.UTF_8
-                    .newEncoder()
-                    .onMalformedInput(CodingErrorAction.REPORT)
-                    .onUnmappableCharacter(CodingErrorAction.REPORT)
-                    .encode(CharBuffer.wrap(text));
-            byte[] bytes = new byte[encoded.remaining()];
-            encoded.get(bytes);
-            return bytes;
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("the text has an unpaired surrogate, which UTF-8 cannot encode", e);
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        if (!new String(bytes, StandardCharsets.UTF_8).equals(text)) {
+            throw new IllegalArgumentException("the text has an unpaired surrogate, which UTF-8 cannot encode");
         }
+        return bytes;
     }
 
     private static String decodeUtf8(byte[] bytes) {
-        try {
-            return StandardCharsets.UTF_8
-                    .newDecoder()
-                    .onMalformedInput(CodingErrorAction.REPORT)
-                    .onUnmappableCharacter(CodingErrorAction.REPORT)
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString();
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("the bytes are not UTF-8", e);
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (text.indexOf(REPLACEMENT_CHARACTER) >= 0 && !Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)) {
+            throw new IllegalArgumentException("the bytes are not UTF-8");
         }
+        return text;
     }
 
     private static Long decodeInt64(byte[] bytes) {

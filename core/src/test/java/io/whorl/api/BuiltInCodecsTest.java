@@ -64,7 +64,7 @@ class BuiltInCodecsTest {
 
     @Test
     void text_round_trips_through_utf8() {
-        for (String text : new String[] {"", "abc", "ü€", "𝄞", "\u0000"}) {
+        for (String text : new String[] {"", "abc", "ü€", "𝄞", "\u0000", "?", "a\ufffd"}) {
             byte[] bytes = Codec.utf8().encode(text);
             assertThat(bytes).isEqualTo(text.getBytes(StandardCharsets.UTF_8));
             assertThat(Codec.utf8().decode(bytes)).isEqualTo(text);

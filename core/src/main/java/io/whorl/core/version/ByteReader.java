@@ -60,7 +60,8 @@ public final class ByteReader {
 
     /** Drops the reference to the input, which may be large. */
     public void clear() {
-        reset(NO_BYTES, 0, 0);
+        buffer = NO_BYTES;
+        start = end = position = 0;
     }
 
     /** Returns the actor with the given encoded fields. */
@@ -100,7 +101,9 @@ public final class ByteReader {
      * @throws MalformedBytesException if no byte remains
      */
     public int u8() {
-        require(1, "a byte");
+        if (position == end) {
+            throw tooShort("a byte");
+        }
         return buffer[position++] & 0xff;
     }
 
@@ -152,28 +155,28 @@ public final class ByteReader {
         position += length;
     }
 
+    /** Reads a varint that does not end with its first byte. */
     private long longVarint() {
-        int startOffset = offset();
         long value = 0;
-        for (int shift = 0; shift < 70; shift += 7) {
-            int next = u8();
-            if (shift == 63 && next > 1) {
-                throw new MalformedBytesException(
-                        MalformationType.NOT_CANONICAL, "a varint beyond 64 bits", startOffset, "at most 2^64-1");
-            }
+        for (int index = position, shift = 0; index < end; shift += 7) {
+            int next = buffer[index++];
             value |= (long) (next & 0x7f) << shift;
-            if (next < 0x80) {
-                if (next == 0 && shift > 0) {
-                    throw new MalformedBytesException(
-                            MalformationType.NOT_CANONICAL,
-                            "a varint with a redundant last byte",
-                            startOffset,
-                            "the shortest form");
-                }
+            if (shift == 63 && (next & 0xff) > 1) {
+                throw new MalformedBytesException(
+                        MalformationType.NOT_CANONICAL, "a varint beyond 64 bits", offset(), "at most 2^64-1");
+            } else if (next > 0) {
+                position = index;
                 return value;
+            } else if (next == 0) {
+                throw new MalformedBytesException(
+                        MalformationType.NOT_CANONICAL,
+                        "a varint with a redundant last byte",
+                        offset(),
+                        "the shortest form");
             }
         }
-        throw new AssertionError("the tenth byte of a varint either ends it or is rejected");
+        position = end;
+        throw tooShort("a byte");
     }
 
     /**
@@ -184,13 +187,12 @@ public final class ByteReader {
      * @throws MalformedBytesException if the varint is malformed or above the limit
      */
     public long varint(long max, String description) {
-        int startOffset = offset();
         long value = varint();
         if (value < 0 || value > max) {
             throw new MalformedBytesException(
                     MalformationType.NOT_CANONICAL,
                     description + " of " + Long.toUnsignedString(value),
-                    startOffset,
+                    offset() - ByteWriter.varintSize(value),
                     "at most " + max);
         }
         return value;
@@ -205,13 +207,12 @@ public final class ByteReader {
      * @throws MalformedBytesException if the remaining bytes cannot hold that many items
      */
     public int count(int minItemBytes, String description) {
-        int startOffset = offset();
         long count = varint();
-        if (count < 0 || count > remaining() / minItemBytes) {
+        if (count < 0 || count > (end - position) / minItemBytes) {
             throw new MalformedBytesException(
                     MalformationType.TOO_SHORT,
                     "a count of " + Long.toUnsignedString(count) + " " + description,
-                    startOffset,
+                    offset() - ByteWriter.varintSize(count),
                     "at most what the remaining " + remaining() + " bytes can hold, " + minItemBytes + " or more each");
         }
         return (int) count;
@@ -245,8 +246,8 @@ public final class ByteReader {
         if (length < 0) {
             throw new IllegalArgumentException("length must not be negative, but was " + length);
         }
-        if (remaining() < length) {
-            require(length, length + " bytes"); // guarded, so that the string is built only on failure
+        if (end - position < length) {
+            throw tooShort(length + " bytes");
         }
         position += length;
         return Arrays.copyOfRange(buffer, position - length, position);
@@ -299,8 +300,12 @@ public final class ByteReader {
 
     private void require(int count, String description) {
         if (end - position < count) {
-            throw new MalformedBytesException(
-                    MalformationType.TOO_SHORT, "only " + remaining() + " bytes left", offset(), description);
+            throw tooShort(description);
         }
+    }
+
+    private MalformedBytesException tooShort(String expected) {
+        return new MalformedBytesException(
+                MalformationType.TOO_SHORT, "only " + remaining() + " bytes left", offset(), expected);
     }
 }

@@ -2,10 +2,7 @@ package io.whorl.core.version;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -16,6 +13,7 @@ import java.util.Objects;
  */
 public final class ByteWriter {
     private static final int MAX_SIZE = Integer.MAX_VALUE - 8; // the largest array that every JVM can allocate
+    private static final int MAX_VARINT_BYTES = 10;
     private static final byte[] NO_BYTES = {};
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
@@ -76,7 +74,9 @@ public final class ByteWriter {
         if ((value & ~0xff) != 0) {
             throw new IllegalArgumentException("a byte must be between 0 and 255, but was " + value);
         }
-        reserve(1);
+        if (size == buffer.length) {
+            grow(1);
+        }
         buffer[size++] = (byte) value;
         return this;
     }
@@ -111,7 +111,9 @@ public final class ByteWriter {
     }
 
     private ByteWriter longVarint(long value) {
-        reserve(varintSize(value));
+        if (buffer.length - size < MAX_VARINT_BYTES) {
+            reserve(varintSize(value));
+        }
         byte[] bytes = buffer;
         int position = size;
         long rest = value;
@@ -126,7 +128,10 @@ public final class ByteWriter {
 
     /** Returns the number of bytes that {@link #varint} writes for a value. */
     public static int varintSize(long value) {
-        int bits = Long.SIZE - Long.numberOfLeadingZeros(value | 1);
+        if (value >>> 14 == 0) {
+            return value < 0x80 ? 1 : 2;
+        }
+        int bits = Long.SIZE - Long.numberOfLeadingZeros(value);
         return (bits + 6) / 7;
     }
 
@@ -154,30 +159,11 @@ public final class ByteWriter {
      * @throws IllegalArgumentException if the string contains an unpaired surrogate
      */
     public ByteWriter text(String value) {
-        if (isAscii(value)) {
-            varint(value.length());
-            for (int i = 0; i < value.length(); i++) {
-                u8(value.charAt(i));
-            }
-            return this;
+        byte[] bytes = value.getBytes(StandardCharsets.UTF_8); // replaces what it cannot encode
+        if (!new String(bytes, StandardCharsets.UTF_8).equals(value)) {
+            throw new IllegalArgumentException("a string contains an unpaired surrogate; expected valid Unicode");
         }
-        try {
-            ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(value));
-            byte[] bytes = new byte[encoded.remaining()];
-            encoded.get(bytes);
-            return bytes(bytes);
-        } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("a string contains an unpaired surrogate; expected valid Unicode", e);
-        }
-    }
-
-    private static boolean isAscii(String value) {
-        for (int i = 0; i < value.length(); i++) {
-            if (value.charAt(i) > 0x7f) {
-                return false;
-            }
-        }
-        return true;
+        return bytes(bytes);
     }
 
     /**
@@ -210,7 +196,7 @@ public final class ByteWriter {
     }
 
     /**
-     * Skips {@code count} bytes, which are zero in the output.
+     * Skips {@code count} bytes, which are zero in the output unless the writer is {@linkplain #streamingTo streaming}.
      *
      * @throws IllegalArgumentException if the count is negative
      */
@@ -219,7 +205,6 @@ public final class ByteWriter {
             throw new IllegalArgumentException("count must not be negative, but was " + count);
         }
         reserve(count);
-        Arrays.fill(buffer, size, size + count, (byte) 0);
         size += count;
         return this;
     }

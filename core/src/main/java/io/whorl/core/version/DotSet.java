@@ -42,6 +42,9 @@ public final class DotSet {
     /** Caches {@link #bases()}. The data race is benign: at worst, two threads compute the same value. */
     private DotSet bases;
 
+    /** Caches {@link DotSetCodec#size}, with the same benign race; 0 until it is computed. */
+    int encodedSize;
+
     /** Creates a set that shares the array. The array must be canonical, and the caller must not modify it. */
     DotSet(long[] ranges, long retiredThrough, RetiredIncarnations table) {
         this.ranges = ranges;

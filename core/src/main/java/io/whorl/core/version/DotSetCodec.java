@@ -55,6 +55,15 @@ public final class DotSetCodec {
 
     /** Returns the number of bytes that {@link #encode} and {@link #write} produce for a set. */
     public static int size(DotSet set) {
+        int size = set.encodedSize;
+        if (size == 0) {
+            size = computeSize(set);
+            set.encodedSize = size;
+        }
+        return size;
+    }
+
+    private static int computeSize(DotSet set) {
         long[] ranges = set.array();
         int actors = set.actorCount();
         int size = set.retiredThrough() == 0
@@ -142,6 +151,9 @@ public final class DotSetCodec {
     public static DotSet read(ByteReader in) {
         int startOffset = in.offset();
         long head = in.varint(RETIRED_FLAG + (long) MAX_ACTORS, "a number of actors");
+        if (head == 0) {
+            return DotSet.empty();
+        }
         long retiredThrough = head < RETIRED_FLAG ? 0 : in.varint(Long.MAX_VALUE, "a retirement number");
         if (head >= RETIRED_FLAG && retiredThrough == 0) {
             throw new MalformedBytesException(
@@ -157,9 +169,6 @@ public final class DotSetCodec {
                     count + " actors",
                     startOffset,
                     "at most what the remaining " + in.remaining() + " bytes can hold");
-        }
-        if (count == 0 && retiredThrough == 0) {
-            return DotSet.empty();
         }
         return new DotSet(readEntries(in, count), retiredThrough, null);
     }
@@ -257,11 +266,9 @@ public final class DotSetCodec {
 
     /** Returns the number of bytes that {@link #writeDot} writes. */
     public static int dotSize(Dot dot) {
-        return actorSize(dot.actor()) + ByteWriter.varintSize(dot.counter() - 1);
-    }
-
-    private static int actorSize(Actor actor) {
-        return 8 + ByteWriter.varintSize(actor.generation() * 2L);
+        return Long.BYTES
+                + ByteWriter.varintSize(dot.actor().generation() * 2L)
+                + ByteWriter.varintSize(dot.counter() - 1);
     }
 
     /**

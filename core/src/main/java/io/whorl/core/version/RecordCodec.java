@@ -52,10 +52,11 @@ public final class RecordCodec {
      * @throws ArithmeticException if the size overflows an int
      */
     public static int size(Record record) {
-        int size = 1 + DotSetCodec.size(record.context());
-        size += ByteWriter.varintSize(record.siblings().size());
-        for (int i = 0; i < record.siblings().size(); i++) {
-            size = Math.addExact(size, size(record.siblings().get(i)));
+        List<Sibling> siblings = record.siblings();
+        int count = siblings.size();
+        int size = 1 + DotSetCodec.size(record.context()) + ByteWriter.varintSize(count);
+        for (int i = 0; i < count; i++) {
+            size = Math.addExact(size, size(siblings.get(i)));
         }
         return size;
     }
@@ -120,15 +121,16 @@ public final class RecordCodec {
     /** Writes what {@link #write} writes before the {@link #lastValue}. */
     public static void writeUpToLastValue(ByteWriter out, Record record) {
         DotSetCodec.write(out, record.context());
-        out.varint(record.siblings().size());
-        for (int i = 0; i < record.siblings().size(); i++) {
+        int count = record.siblings().size();
+        out.varint(count);
+        for (int i = 0; i < count; i++) {
             Sibling sibling = record.siblings().get(i);
             DotSetCodec.writeDot(out, sibling.dot());
             out.i64(sibling.timestamp()).varint(head(sibling));
             if (sibling.expiry() != 0) {
                 out.varint(sibling.expiry());
             }
-            if (!sibling.isWithheld() && i < record.siblings().size() - 1) {
+            if (i < count - 1 && !sibling.isWithheld()) {
                 out.raw(sibling.value());
             }
         }
