@@ -64,7 +64,7 @@ public final class HotDecoder {
         }
     }
 
-    /** As many as a cluster has partitions by default. */
+    /** As many as a cluster has partitions by default. A power of two. */
     private static final int RECENT_REPLICAS = 256;
 
     /** Reads the records and dot sets within a message. */
@@ -117,11 +117,7 @@ public final class HotDecoder {
         position = from;
         end = to;
         hasReplica = false;
-        occurrencesOf5 = 0;
-        fixed4 = fixed8 = number11 = 0;
-        toIncarnation = epoch =
-                asOf = bucket = number1 = fixed3 = number5 = number6 = number7 = number8 = number9 = number10 = 0;
-        partition = start3 = end3 = start4 = end4 = start5 = end5 = start6 = end6 = start7 = end7 = 0;
+        toIncarnation = epoch = asOf = 0;
         try {
             return envelope();
         } catch (FallBackException | MalformedBytesException | IllegalArgumentException e) {
@@ -293,6 +289,10 @@ public final class HotDecoder {
     }
 
     private void fields() {
+        bucket = partition = occurrencesOf5 = 0;
+        fixed3 = fixed4 = fixed8 = 0;
+        number1 = number5 = number6 = number7 = number8 = number9 = number10 = number11 = 0;
+        start3 = end3 = start4 = end4 = start5 = end5 = start6 = end6 = start7 = end7 = 0;
         int outerLimit = pushLimit();
         while (position < end) {
             int tag = tag();
@@ -364,7 +364,7 @@ public final class HotDecoder {
     }
 
     private ReplicaId replicaId() {
-        int index = Math.floorMod(partition, RECENT_REPLICAS);
+        int index = partition & (RECENT_REPLICAS - 1);
         ReplicaId recent = recentReplicas[index];
         if (recent == null || recent.bucket() != bucket || recent.partition() != partition) {
             recentReplicas[index] = new ReplicaId(bucket, partition);
@@ -540,11 +540,17 @@ public final class HotDecoder {
         if (position < end && bytes[position] >= 0) {
             return bytes[position++];
         }
+        return longVarint();
+    }
+
+    /** Separate, so that the compiler does not inline the loop for every field. */
+    private long longVarint() {
         long value = 0;
-        for (int shift = 0; shift < 70 && position < end; shift += 7) {
-            byte next = bytes[position++];
+        for (int index = position, shift = 0; shift < 70 && index < end; shift += 7) {
+            byte next = bytes[index++];
             value |= (long) (next & 0x7f) << shift;
             if (next >= 0) {
+                position = index;
                 return value;
             }
         }

@@ -15,11 +15,13 @@ public final class OutgoingEnvelope {
     private final Envelope envelope;
 
     private final int messageSize;
+    private final int size;
     private final byte[] encoded;
 
     private OutgoingEnvelope(Envelope envelope, int messageSize, byte[] encoded) {
         this.envelope = envelope;
         this.messageSize = messageSize;
+        this.size = envelope == null ? encoded.length : Math.toIntExact(HotEncoder.envelopeSize(envelope, messageSize));
         this.encoded = encoded;
     }
 
@@ -37,7 +39,7 @@ public final class OutgoingEnvelope {
 
     /** Returns the number of bytes that {@link #writeTo} writes. */
     public int size() {
-        return envelope == null ? encoded.length : Math.toIntExact(HotEncoder.envelopeSize(envelope, messageSize));
+        return size;
     }
 
     /** Writes the encoded envelope. May be called repeatedly. */

@@ -11,6 +11,17 @@ import java.util.Optional;
 record ClientConnection(Connection connection, Optional<List<String>> names, String address, int level)
         implements Transport.ClientSession {
 
+    // Every call looks its client up. The generated methods would also visit the names and the address.
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof ClientConnection that && connection == that.connection;
+    }
+
+    @Override
+    public int hashCode() {
+        return connection.hashCode();
+    }
+
     @Override
     public boolean isConnected() {
         return !connection.isClosed();

@@ -32,15 +32,13 @@ public final class FrameEncoder {
 
     /** Appends a frame with the given kind and body. */
     public void writeFrame(ByteBuf out, byte kind, byte[] body) {
-        int start = begin(out, kind, body.length);
-        out.writeBytes(body);
-        end(out, start);
+        begin(out, kind, body.length).raw(body);
+        finish();
     }
 
     /** Begins a frame with a whole message. The caller writes the message to the result, and then calls {@link #finish}. */
     public ByteWriter beginMessage(ByteBuf out, int length) {
-        frameStart = begin(out, FrameKind.MESSAGE, length);
-        return writerOfRange(out, 0, length);
+        return begin(out, FrameKind.MESSAGE, length);
     }
 
     /**
@@ -48,9 +46,13 @@ public final class FrameEncoder {
      * given range, and then calls {@link #finish}. Large arrays outside the range are skipped without being read.
      */
     public ByteWriter beginChunk(ByteBuf out, int message, int index, boolean last, int offset, int length) {
-        frameStart = begin(out, FrameKind.CHUNK, CHUNK_HEADER + length);
-        out.writeInt(message).writeInt(index).writeBoolean(last);
-        return writerOfRange(out, offset, length);
+        begin(out, FrameKind.CHUNK, CHUNK_HEADER + length)
+                .i32(message)
+                .i32(index)
+                .u8(last ? 1 : 0)
+                .flush();
+        bytesToSkip = offset;
+        return staging;
     }
 
     /**
@@ -63,15 +65,20 @@ public final class FrameEncoder {
         if (bytesToAppend != 0) {
             throw new IllegalStateException("a message ended " + bytesToAppend + " bytes before the end of its frame");
         }
-        end(frames, frameStart);
+        long payloadLength = frames.writerIndex() - frameStart - FrameDecoder.HEADER;
+        frames.setLong(frameStart, payloadLength << Integer.SIZE | crc.getValue());
         frames = null;
     }
 
-    private ByteWriter writerOfRange(ByteBuf out, int offset, int length) {
+    /** Leaves space for the header, which {@link #finish} writes once the checksum is known. */
+    private ByteWriter begin(ByteBuf out, byte kind, int body) {
         frames = out;
-        bytesToSkip = offset;
-        bytesToAppend = length;
-        return staging;
+        frameStart = out.writerIndex();
+        out.ensureWritable(size(body)).writerIndex(frameStart + FrameDecoder.HEADER);
+        crc.reset();
+        bytesToSkip = 0;
+        bytesToAppend = 1 + body;
+        return staging.u8(kind);
     }
 
     private void append(byte[] bytes, int offset, int length) {
@@ -79,19 +86,9 @@ public final class FrameEncoder {
         int appended = Math.min(bytesToAppend, length - skipped);
         bytesToSkip -= skipped;
         bytesToAppend -= appended;
-        frames.writeBytes(bytes, offset + skipped, appended);
-    }
-
-    private static int begin(ByteBuf out, byte kind, int body) {
-        int start = out.writerIndex();
-        out.writeInt(1 + body).writeInt(0).writeByte(kind);
-        return start;
-    }
-
-    private void end(ByteBuf out, int start) {
-        int payload = start + FrameDecoder.HEADER;
-        crc.reset();
-        crc.update(out.internalNioBuffer(payload, out.writerIndex() - payload));
-        out.setInt(start + 4, (int) crc.getValue());
+        if (appended > 0) {
+            crc.update(bytes, offset + skipped, appended);
+            frames.writeBytes(bytes, offset + skipped, appended);
+        }
     }
 }

@@ -137,9 +137,10 @@ final class OutboundQueue {
     }
 
     private boolean isWritable() {
-        if (!channel.isWritable()) {
-            channel.flush();
+        if (channel.isWritable()) {
+            return true;
         }
+        channel.flush();
         return channel.isWritable();
     }
 

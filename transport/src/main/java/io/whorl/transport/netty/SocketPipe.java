@@ -4,8 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.timeout.IdleStateEvent;
-import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.whorl.api.DurationText;
 import io.whorl.transport.TransportOptions;
@@ -45,6 +43,8 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
     private String remote = "an unknown address";
     private String closeReason;
     private Future<?> heartbeatTimer;
+    private Future<?> silenceTimer;
+    private long lastReadNanos;
 
     private SocketPipe(Channel channel, ConnectionRegistry registry, Dialer dialer) {
         this.channel = channel;
@@ -60,9 +60,7 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
     static void install(Channel channel, ConnectionRegistry registry, Dialer dialer) {
         SocketPipe pipe = new SocketPipe(channel, registry, dialer);
         channel.config().setRecvByteBufAllocator(new ReusedBuffer(channel).forReads());
-        channel.pipeline()
-                .addLast(new IdleStateHandler(registry.options().deadAfter().toNanos(), 0, 0, TimeUnit.NANOSECONDS))
-                .addLast(pipe);
+        channel.pipeline().addLast(pipe);
     }
 
     @Override
@@ -70,9 +68,21 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
         remote = remote(channel);
         connection.start();
         scheduleHeartbeat(options.heartbeat().toNanos());
+        lastReadNanos = System.nanoTime();
+        closeWhenSilent();
     }
 
-    /** {@link IdleStateHandler} could detect an idle writer too, but it would add a listener to every write. */
+    /** Netty's {@code IdleStateHandler} could replace both timers, but every read and write would pass through it. */
+    private void closeWhenSilent() {
+        long remainingNanos = options.deadAfter().toNanos() - (System.nanoTime() - lastReadNanos);
+        if (remainingNanos > 0) {
+            silenceTimer = channel.eventLoop().schedule(this::closeWhenSilent, remainingNanos, TimeUnit.NANOSECONDS);
+        } else {
+            closeReason = "nothing arrived for " + DurationText.of(options.deadAfter());
+            channel.close();
+        }
+    }
+
     private void scheduleHeartbeat(long delayNanos) {
         heartbeatTimer = channel.eventLoop().schedule(this::sendHeartbeatIfIdle, delayNanos, TimeUnit.NANOSECONDS);
     }
@@ -97,6 +107,7 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
     public void channelRead(ChannelHandlerContext context, Object bytes) {
         try {
             decoder.read((ByteBuf) bytes);
+            lastReadNanos = System.nanoTime();
         } finally {
             ReferenceCountUtil.release(bytes);
         }
@@ -145,11 +156,7 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
-        if (event instanceof IdleStateEvent) {
-            closeReason = "nothing arrived for " + DurationText.of(options.deadAfter());
-            channel.close();
-
-        } else if (event == TlsPeerVerifier.VerificationEvent.CERTIFICATE_RENEWED) {
+        if (event == TlsPeerVerifier.VerificationEvent.CERTIFICATE_RENEWED) {
             connection.onCertificateRenewed();
         } else if (event == TlsPeerVerifier.VerificationEvent.CLOSED_AFTER_HANDSHAKE) {
             connection.onClosedAfterTls();
@@ -178,6 +185,9 @@ final class SocketPipe extends ChannelInboundHandlerAdapter implements Pipe, Fra
     public void channelInactive(ChannelHandlerContext context) {
         if (heartbeatTimer != null) {
             heartbeatTimer.cancel(false);
+        }
+        if (silenceTimer != null) {
+            silenceTimer.cancel(false);
         }
         connection.onClosed(closeReason);
     }
