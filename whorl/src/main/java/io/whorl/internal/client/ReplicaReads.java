@@ -6,18 +6,15 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.call.DataCall.ReadCall;
-import java.util.function.Predicate;
 
 /** Starts a client's gets as a {@link ReplicaRead} where that is possible. Thread-safe. */
 final class ReplicaReads {
 
     private final MemberConnections connections;
-    private final Predicate<NodeId> isUsable;
     private volatile ReplicaChoice choice;
 
     ReplicaReads(MemberConnections connections) {
         this.connections = connections;
-        this.isUsable = connections::servesReplicaReads;
     }
 
     /** Starts the read, or returns false if it needs a coordinator. */
@@ -31,22 +28,16 @@ final class ReplicaReads {
             return false;
         }
         ReplicaChoice current = currentChoice();
-        NodeId[] nodes = current.choose(bucket, partition, read.options().quorum(), isUsable);
-        if (nodes == null || isAnyAvoided(nodes, partition)) {
+        NodeId[] nodes = current.choose(
+                bucket,
+                partition,
+                read.options().quorum(),
+                node -> connections.servesReplicaReads(node) && !connections.isAvoided(node, partition, false));
+        if (nodes == null) {
             return false;
         }
         new ReplicaRead(connections, bucket, read, current, nodes, callback, listener).start();
         return true;
-    }
-
-    /** While one of the nodes is sick, gets go to a healthy coordinator. */
-    private boolean isAnyAvoided(NodeId[] nodes, int partition) {
-        for (NodeId node : nodes) {
-            if (connections.isAvoided(node, partition, false)) {
-                return true;
-            }
-        }
-        return false;
     }
 
     private ReplicaChoice currentChoice() {

@@ -128,6 +128,21 @@ class ClientReplicaReadTest {
     }
 
     @Test
+    void gets_that_avoid_a_member_read_the_other_replicas_without_a_coordinator() {
+        VirtualTime.run(world -> {
+            start(world, UnaryOperator.identity());
+            assertAllAre("old");
+            cluster.hosts().get(1).pauseUntil(world.now() + 5 * Kernel.SECOND);
+            assertAllAre("old");
+            world.sleep(Duration.ofMillis(100));
+
+            sent.clear();
+            assertAllAre("old");
+            assertThat(count(ReplicaMessage.Read.class)).isZero();
+        });
+    }
+
+    @Test
     void members_of_an_older_release_are_asked_to_coordinate() {
         VirtualTime.run(world -> {
             start(world, config -> config.with(NodeOptions.LEVEL, ClusterLevel.CHANGES));
