@@ -3,6 +3,7 @@ package io.whorl.internal.call;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.WireFailure;
+import io.whorl.core.node.request.ReplicaOnly;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
@@ -14,6 +15,8 @@ import io.whorl.internal.call.DataCall.ReadCall;
 import io.whorl.internal.call.DataCall.WriteCall;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -45,7 +48,7 @@ public final class CallFormat {
 
     private final UnaryOperator<DotSet> dots;
     private final RecordFormat records;
-    private final SortedMap<String, Class<?>> calls = new TreeMap<>();
+    private final Map<String, Class<?>> calls = new HashMap<>();
 
     /** Creates a format that leaves decoded dot sets unchanged. */
     public CallFormat() {
@@ -75,6 +78,11 @@ public final class CallFormat {
                 .text(level < ClusterLevel.CHANGES ? call.wireName() : call.wireName() + "@" + level);
         records.write(out, call.getClass(), call);
         return out.toByteArray();
+    }
+
+    /** Returns a copy of an encoded {@link ReadCall} with this last component, in which {@code presenceOnly} is set. */
+    public static byte[] withoutValues(byte[] call, ReplicaOnly replicaOnly) {
+        return ReadCallCodec.withoutValues(call, replicaOnly);
     }
 
     /** Estimates the encoded size of a call, so that a large value or context does not make the buffer grow. */

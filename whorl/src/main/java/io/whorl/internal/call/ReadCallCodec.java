@@ -44,17 +44,25 @@ final class ReadCallCodec {
         int optionsSize = size(call.options());
         int size = numberSize(call.bucket()) + partSize(call.key().length) + partSize(optionsSize) + 1;
         ReplicaOnly replicaOnly = call.replicaOnly();
-        size += replicaOnly == null ? 0 : partSize(size(replicaOnly));
+        int replicaOnlySize = replicaOnly == null ? 0 : size(replicaOnly);
+        size += replicaOnly == null ? 0 : partSize(replicaOnlySize);
         ByteWriter out = new ByteWriter(NAME.length + partSize(size)).raw(NAME);
         number(part(out, size), call.bucket());
         out.u8(PRESENT).bytes(call.key());
         write(part(out, optionsSize), call.options());
         out.u8(call.presenceOnly() ? 1 : 0);
         if (replicaOnly != null) {
-            number(part(out, size(replicaOnly)), replicaOnly.epoch());
+            number(part(out, replicaOnlySize), replicaOnly.epoch());
             number(out, replicaOnly.lineage());
         }
         return out.finish();
+    }
+
+    /** See {@link CallFormat#withoutValues}. The flag directly precedes the last component. */
+    static byte[] withoutValues(byte[] call, ReplicaOnly replicaOnly) {
+        byte[] copy = call.clone();
+        copy[call.length - partSize(size(replicaOnly)) - 1] = 1;
+        return copy;
     }
 
     private static int size(ReplicaOnly replicaOnly) {
@@ -210,7 +218,7 @@ final class ReadCallCodec {
     }
 
     private static ByteReader present(ByteReader in) {
-        require(isPresent(in));
+        require(in.u8() == PRESENT);
         return in;
     }
 

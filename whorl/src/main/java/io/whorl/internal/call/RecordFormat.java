@@ -150,12 +150,12 @@ public final class RecordFormat {
     /** Reads a value. */
     Object read(ByteReader in, Type type) {
         Class<?> raw = raw(type);
+        if (raw == long.class) {
+            return fromZigzag(in.varint());
+        }
         int offset = in.offset();
-        if (raw == long.class || raw == int.class) {
+        if (raw == int.class) {
             long number = fromZigzag(in.varint());
-            if (raw == long.class) {
-                return number;
-            }
             if (number != (int) number) {
                 throw malformed("the number " + number, offset, "a 32-bit integer");
             }
@@ -300,7 +300,8 @@ public final class RecordFormat {
     }
 
     private static Class<?> raw(Type type) {
-        return (Class<?>) (type instanceof ParameterizedType generic ? generic.getRawType() : type);
+        // A failing test for an interface is slow, and nearly every type is a class.
+        return type instanceof Class<?> plain ? plain : (Class<?>) ((ParameterizedType) type).getRawType();
     }
 
     private static Type argument(Type type, int index) {

@@ -16,6 +16,7 @@ import io.whorl.core.spi.Transport.SendResult;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.core.version.Sibling;
+import io.whorl.internal.call.CallFormat;
 import io.whorl.internal.call.DataCall.ReadCall;
 import io.whorl.internal.call.UnknownRetirementException;
 import java.util.Arrays;
@@ -80,8 +81,12 @@ final class ReplicaRead {
             delayNanos = Math.max(delayNanos, connections.monitor().hedgeDelayNanos(node));
         }
         lateTimer = connections.timer().schedule(Math.min(delayNanos, failoverNanos()), this::onLate);
-        boolean sent = send(nodes[0], call(false));
-        ClientMessage.Call digest = call(true);
+        ReadCall read =
+                new ReadCall(quorumRead.bucket(), quorumRead.key(), quorumRead.options(), false, choice.replicaOnly());
+        byte[] body = connections.format().encode(read);
+        ClientMessage.Call digest = call(CallFormat.withoutValues(body, choice.replicaOnly()));
+        // Nothing is encoded between the sends, so that one wake-up of the event loop can write them all.
+        boolean sent = send(nodes[0], call(body));
         for (int i = 1; sent && i < nodes.length; i++) {
             sent = send(nodes[i], digest);
         }
@@ -90,13 +95,11 @@ final class ReplicaRead {
         }
     }
 
-    private ClientMessage.Call call(boolean withoutValues) {
-        ReadCall read = new ReadCall(
-                quorumRead.bucket(), quorumRead.key(), quorumRead.options(), withoutValues, choice.replicaOnly());
+    private ClientMessage.Call call(byte[] body) {
         return new ClientMessage.Call(
                 number,
-                read.options().timeoutNanos(),
-                connections.format().encode(read),
+                quorumRead.options().timeoutNanos(),
+                body,
                 bucket.fingerprint(),
                 DeadlineClock.NONE,
                 callback.isAwaited());

@@ -35,6 +35,9 @@ class ReadCallCodecTest {
             byte[] expected = reflective(call);
 
             assertThat(ReadCallCodec.encode(call)).isEqualTo(expected);
+            assertThat(ReadCallCodec.withoutValues(expected, call.replicaOnly()))
+                    .isEqualTo(reflective(
+                            new ReadCall(call.bucket(), call.key(), call.options(), true, call.replicaOnly())));
             assertThat(reflective(ReadCallCodec.decodeCall(expected))).isEqualTo(expected);
 
             byte[] damaged = damaged(expected);
