@@ -38,8 +38,11 @@ final class ClientZone {
 
     /** Returns true if both the client and the member have zones, and those differ. */
     boolean isElsewhere(NodeId member) {
+        if (name.isEmpty()) {
+            return false;
+        }
         String zone = connections.state().map(state -> state.zoneOf(member)).orElse("");
-        return !name.isEmpty() && !zone.isEmpty() && !zone.equals(name);
+        return !zone.isEmpty() && !zone.equals(name);
     }
 
     /** Moves the members of this zone to the front of the list. */

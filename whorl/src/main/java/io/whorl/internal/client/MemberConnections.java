@@ -36,7 +36,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -65,7 +64,7 @@ public final class MemberConnections implements Transport.Sink {
     private final CallAdmission admission;
     private final ClientZone zone;
     private final CallFormat format = new CallFormat(this::resolveRetirements);
-    private final Map<NodeId, Long> connected = new ConcurrentSkipListMap<>();
+    private final Map<NodeId, Long> connected = new ConcurrentHashMap<>();
     /** For members without a connection, the time at which a call first waited for one. */
     private final Map<NodeId, Long> awaitedSince = new ConcurrentHashMap<>();
 
@@ -384,6 +383,7 @@ public final class MemberConnections implements Transport.Sink {
         }
         List<NodeId> others = new ArrayList<>(connected.keySet());
         others.removeAll(ordered);
+        Collections.sort(others);
         // Rotate to spread the load over the members.
         Collections.rotate(others, (int) (requestIds.get() % Math.max(1, others.size())));
         zone.sortNearFirst(others);
