@@ -41,7 +41,8 @@ public sealed interface ClientCall<R> permits DataCall, NodeCall {
 
     /** Returns true if the call changes nothing. */
     default boolean isReadOnly() {
-        return !rights().contains(Right.WRITE) && !rights().contains(Right.OPERATE);
+        Set<Right> rights = rights();
+        return !rights.contains(Right.WRITE) && !rights.contains(Right.OPERATE);
     }
 
     /**
