@@ -391,8 +391,8 @@ public final class AntiEntropy {
     /** Returns the repair status of each replica with each of its peers, in order. */
     public List<RepairStatus> status() {
         return allExchanges()
-                .map(exchange -> exchange.status(
-                        hasSummary(exchange.peer(), exchange.replica().id())))
+                .map(exchange -> exchange.status(shard.isReachable(exchange.peer())
+                        && hasSummary(exchange.peer(), exchange.replica().id())))
                 .toList();
     }
 

@@ -309,6 +309,10 @@ final class PeerRepair {
 
     /** Sends a summary soon, so that the peer can pull a write that did not reach it. */
     void onReplicationFailed(ReplicaId replica) {
+        RepairExchange exchange = exchanges.get(replica);
+        if (exchange != null) {
+            exchange.onReplicationFailed();
+        }
         summaries.sendSoon(replica);
     }
 

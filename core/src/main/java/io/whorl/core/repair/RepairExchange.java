@@ -176,7 +176,7 @@ public final class RepairExchange {
         return replica.seen().minus(marks.peerSeen()).size();
     }
 
-    /** @param hasSummary whether the peer has reported its complete seen-sets, which leave out an empty one */
+    /** @param hasSummary whether the peer is reachable, and has reported its complete seen-sets, which leave out an empty one */
     RepairStatus status(boolean hasSummary) {
         return new RepairStatus(
                 replica.id(),
@@ -212,6 +212,11 @@ public final class RepairExchange {
         wasEmptyWhileConnected = false;
         phase = ExchangePhase.IDLE;
         interrupted = receiver.isOpen();
+    }
+
+    /** Called when the peer has not acknowledged a write. */
+    void onReplicationFailed() {
+        wasEmptyWhileConnected = false;
     }
 
     /** Returns true if this exchange should leave a large transfer to a source in this node's zone, which may be null. */

@@ -71,7 +71,7 @@ class HybridClockTest {
     }
 
     @Test
-    void accepts_timestamps_up_to_one_minute_ahead_by_default() {
+    void accepts_timestamps_up_to_the_limit_ahead() {
         HybridClock clock = new HybridClock(60_000);
         assertThat(clock.observe(HybridTimestamp.of(NOW + 60_001, 0), NOW)).isFalse();
         assertThat(clock.latest()).isZero();

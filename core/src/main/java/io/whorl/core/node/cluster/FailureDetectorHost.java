@@ -23,6 +23,7 @@ import io.whorl.core.spi.Lane;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,17 +49,24 @@ public final class FailureDetectorHost {
     private final Map<NodeId, Long> lastProbeRequests = new ConcurrentSkipListMap<>();
     private final HintReports hintReports;
     private final HintBudget hintBudget;
+    private final Predicate<NodeId> isEphemeral;
     private final long origin;
     private Lane.Timer timer;
     private long timerAt;
     private boolean isBeaconScheduled;
 
-    FailureDetectorHost(NodeContext context, LivenessTable table, ShardGroup shards, HintBudget hintBudget) {
+    FailureDetectorHost(
+            NodeContext context,
+            LivenessTable table,
+            ShardGroup shards,
+            HintBudget hintBudget,
+            Predicate<NodeId> isEphemeral) {
         this.context = context;
         this.table = table;
         this.shards = shards;
         this.hintReports = table.hintReports();
         this.hintBudget = hintBudget;
+        this.isEphemeral = isEphemeral;
         this.lane = context.guardedLane();
         this.origin = lane.nanoTime();
         this.settings = NodeOptions.liveness(context.options());
@@ -267,13 +275,14 @@ public final class FailureDetectorHost {
             context.emit(new NodeEvent.MemberSuspected(id.toString()));
         } else if (member.status() == PeerStatus.DEAD) {
             LOG.warn(
-                    "Node {}: member {} is marked dead (reported by node {}) after being suspected for {} ms. It"
-                            + " remains a member, and fallback nodes cover for it until it is back."
-                            + " Restart it, or repair its network",
+                    "Node {}: member {} is marked dead (reported by node {}) after being suspected for {} ms. {}",
                     context.describe(context.id()),
                     context.describe(id),
                     context.describe(changed.reporter()),
-                    durationMillis);
+                    durationMillis,
+                    isEphemeral.test(id)
+                            ? "It is ephemeral, and will be removed unless it returns or has a last copy"
+                            : "It remains a member, and fallback nodes cover for it until it is back. Restart it, or repair its network");
             context.emit(new NodeEvent.MemberDied(id.toString()));
         } else {
             LOG.info(

@@ -88,7 +88,7 @@ public final class MembershipHost implements MembershipContext {
                         options.nanos(NodeOptions.MAX_OPTIONAL_WAIT),
                         options.find(NodeOptions.REPLACES),
                         options.find(NodeOptions.REJOINS)));
-        this.failureDetector = new FailureDetectorHost(context, table, shards, hintBudget);
+        this.failureDetector = new FailureDetectorHost(context, table, shards, hintBudget, connections::isEphemeral);
         this.removal = new AutomaticRemoval(context, this, cluster.losses(), table);
         this.ephemeralRemoval = new EphemeralRemoval(context, this, connections, table, removal);
         this.retirement = new RetirementHost(context, connections, outbox, shards, membership);

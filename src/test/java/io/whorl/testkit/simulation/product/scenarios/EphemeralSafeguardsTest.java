@@ -73,6 +73,25 @@ class EphemeralSafeguardsTest {
     }
 
     @Test
+    void no_node_may_stop_while_a_member_may_have_missed_the_first_write_of_a_replica() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config.with(NodeOptions.PARTITIONS, 1));
+            cluster.node(0).bucket("other", Codec.utf8(), Codec.bytes()).put("key", new byte[1]);
+            Bucket<String, byte[]> carts = cluster.node(0).bucket("carts", Codec.utf8(), Codec.bytes());
+            world.sleep(Duration.ofSeconds(10));
+            List<SimulatedHost> hosts = cluster.registry().all();
+            cluster.network().cut(hosts.subList(0, 1), hosts.subList(1, 2));
+            cluster.network().cut(hosts.subList(1, 2), hosts.subList(0, 1));
+            world.sleep(Duration.ofSeconds(30));
+
+            carts.put("key", new byte[1]);
+
+            assertThatThrownBy(() -> cluster.node(2).awaitNextMayStop(Duration.ofSeconds(5)))
+                    .hasMessageContaining("have not caught up");
+        });
+    }
+
+    @Test
     void a_crashed_member_with_a_last_copy_stays_and_fails_the_start_of_its_successor() {
         VirtualTime.run(world -> {
             start(world, 1, config -> config.with(NodeOptions.PARTITIONS, 8));
