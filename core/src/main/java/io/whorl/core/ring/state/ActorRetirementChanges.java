@@ -68,6 +68,17 @@ final class ActorRetirementChanges {
         return ClusterChange.APPLIED;
     }
 
+    /**
+     * Lifts a freeze that cannot lead to a retirement any more. A member that has not reported cannot pass on the frozen
+     * actors' records, so the freeze would hold up its moves.
+     */
+    void liftIfObstructed() {
+        draft.retirement
+                .freeze()
+                .filter(freeze -> findObstacle(freeze).isPresent())
+                .ifPresent(freeze -> lift(new ClusterChange.LiftFreeze(freeze.number())));
+    }
+
     private Optional<String> findObstacle(RetirementState.Freeze freeze) {
         if (!freeze.members().equals(draft.members.stream().map(Member::id).toList())) {
             return Optional.of("the membership has changed: actors can be retired only if every member was surveyed");

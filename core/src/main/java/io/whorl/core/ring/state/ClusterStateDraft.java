@@ -135,6 +135,7 @@ public final class ClusterStateDraft {
         }
         moveChanges.applyFreeSteps();
         dropLostMembers();
+        retirementChanges.liftIfObstructed();
         if (membershipChanged) {
             voters = chooseVoters();
         }

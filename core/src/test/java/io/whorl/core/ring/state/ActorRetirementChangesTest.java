@@ -73,11 +73,11 @@ class ActorRetirementChangesTest {
         assertThat(verdictOf(initial, new ClusterChange.FreezeIncarnations(List.of(5L), all.subList(0, 2))))
                 .isInstanceOf(ChangeRejected.class);
         ClusterState frozen = apply(initial, new ClusterChange.FreezeIncarnations(List.of(5L), all));
-        ClusterState joined = apply(frozen, new ClusterChange.Admit(members(4).get(0), Optional.empty()));
-        assertThat(verdictOf(joined, new ClusterChange.RetireIncarnations(frozen.epoch())))
+        ClusterStateDraft joined = new ClusterStateDraft(frozen);
+        joined.apply(new ClusterChange.Admit(members(4).get(0), Optional.empty()));
+        assertThat(joined.apply(new ClusterChange.RetireIncarnations(frozen.epoch())))
                 .isInstanceOf(ChangeRejected.class);
-        assertThat(verdictOf(joined, new ClusterChange.LiftFreeze(frozen.epoch())))
-                .isEqualTo(ClusterChange.APPLIED);
+        assertThat(joined.build().retirement()).as("the freeze is lifted").isEqualTo(RetirementState.NONE);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.whorl.testkit.simulation.product.scenarios;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
@@ -9,6 +10,8 @@ import io.whorl.api.Codec;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.MoveMessage;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.internal.HostOptions;
@@ -88,6 +91,35 @@ class EphemeralSafeguardsTest {
 
             assertThatThrownBy(() -> cluster.node(2).awaitNextMayStop(Duration.ofSeconds(5)))
                     .hasMessageContaining("have not caught up");
+        });
+    }
+
+    @Test
+    void a_retirement_whose_coordinator_has_left_does_not_hold_up_the_next_instance() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config.with(NodeOptions.RETIREMENT_INTERVAL, Duration.ofMinutes(1)));
+            SimulatedHost writer = platform.oldest();
+            List<Long> ended = List.of(writer.incarnation());
+            cluster.node(writer.index())
+                    .bucket("carts", Codec.utf8(), Codec.bytes())
+                    .put("key", new byte[1]);
+            platform.terminate(writer, Duration.ofMinutes(1));
+            platform.awaitTerminated();
+            platform.awaitStable();
+            platform.oldest()
+                    .node()
+                    .changeSubmitter()
+                    .change(
+                            new ClusterChange.FreezeIncarnations(ended, state().memberIds()),
+                            START_TIMEOUT.toNanos(),
+                            Callback.of(frozen -> {}, failure -> fail(failure.detail())));
+            world.await(
+                    "the actors are frozen", () -> state().retirement().freeze().isPresent());
+            long startedAt = world.now();
+
+            cluster.node(platform.start().index()).awaitReady();
+
+            assertThat(world.now() - startedAt).isLessThan(START_TIMEOUT.toNanos());
         });
     }
 
