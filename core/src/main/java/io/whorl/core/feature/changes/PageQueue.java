@@ -10,10 +10,13 @@ import java.util.function.BiConsumer;
 
 /**
  * Decides when the partitions of a follower may ask for a page, and how large it may be. A {@link TransferWindow} fits the
- * pages to the link, and {@value #MAX_PAGES} pages at a time bound the follower's memory. Used on the follower's lane.
+ * pages to the link, and limits on their number and their total size bound the follower's memory.
+ * Used on the follower's lane.
  */
 final class PageQueue {
-    private static final int MAX_PAGES = 8;
+    private static final int MAX_PAGES = 32;
+    private static final int MAX_FULL_PAGES = 8;
+    private static final int MAX_BYTES_IN_FLIGHT = MAX_FULL_PAGES * ChangeReader.PAGE_BYTES;
     private static final int MIN_WINDOW_BYTES = 32 << 10;
     private static final int MIN_PAGE_BYTES = 8 << 10;
 
@@ -22,6 +25,7 @@ final class PageQueue {
     private final TransferWindow window = new TransferWindow(MIN_WINDOW_BYTES);
     private final Deque<PartitionFollower> waiting = new ArrayDeque<>();
     private int pages;
+    private long bytesInFlight;
 
     /** What the next page will probably need. Nearly empty partitions need little, and so are listed in parallel. */
     private long pageBytes = MIN_WINDOW_BYTES;
@@ -46,10 +50,7 @@ final class PageQueue {
     }
 
     void sendDue() {
-        while (pages < MAX_PAGES
-                && !waiting.isEmpty()
-                && !pausing
-                && window.admits(Math.max(MIN_PAGE_BYTES, recordBytes))) {
+        while (hasMemory() && !waiting.isEmpty() && !pausing && window.admits(Math.max(MIN_PAGE_BYTES, recordBytes))) {
             long now = lane.nanoTime();
             window.restartIfIdle(now);
             if (window.pauseNanos(now) > 0) {
@@ -62,6 +63,7 @@ final class PageQueue {
             }
             long bytes = Math.max(recordBytes, Math.min(pageBytes, window.freeBytes()));
             pages++;
+            bytesInFlight += bytes;
             query.accept(waiting.remove(), window.reserve(bytes, now));
         }
     }
@@ -70,6 +72,7 @@ final class PageQueue {
     void onResult(WindowShare share, FollowResult result, long arrivedAt) {
         long bytes = result.bytes();
         pages--;
+        bytesInFlight -= share.bytes();
         window.complete(share, bytes, arrivedAt);
         recordBytes = bytes / Math.max(1, result.entries().size());
         long needed = 2 * (result.more() ? Math.max(bytes, share.bytes()) : bytes);
@@ -78,6 +81,7 @@ final class PageQueue {
 
     void onFailure(WindowShare share) {
         pages--;
+        bytesInFlight -= share.bytes();
         window.cancel(share);
         window.restart();
     }
@@ -89,6 +93,11 @@ final class PageQueue {
 
     /** Returns true if pages wait for the link. */
     boolean isLinkFull() {
-        return !waiting.isEmpty() && pages < MAX_PAGES;
+        return !waiting.isEmpty() && hasMemory();
+    }
+
+    /** A few pages may always be in flight, so that large records hide the round trip too. */
+    private boolean hasMemory() {
+        return pages < (bytesInFlight < MAX_BYTES_IN_FLIGHT ? MAX_PAGES : MAX_FULL_PAGES);
     }
 }
