@@ -120,6 +120,11 @@ public final class RegisterPoll implements RegisterRequestTable.ResponseListener
         isNewChange = true;
     }
 
+    /** Sends these nodes the value instead of a digest. Call before {@link #begin}. */
+    public void skipDigestFor(Set<NodeId> nodes) {
+        needingValue = nodes;
+    }
+
     private void send(NodeId replicaNode) {
         context.send(
                 replicaNode, digestRequest == null || needingValue.contains(replicaNode) ? request : digestRequest);

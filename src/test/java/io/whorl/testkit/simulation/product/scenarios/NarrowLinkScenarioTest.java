@@ -111,7 +111,7 @@ class NarrowLinkScenarioTest {
 
             assertThat(Duration.ofNanos(world.now() - joinedAt))
                     .as("virtual time")
-                    .isLessThan(Duration.ofSeconds(8));
+                    .isLessThan(Duration.ofSeconds(4));
         });
     }
 }

@@ -4,8 +4,10 @@ import io.whorl.core.feature.register.RecordDigests;
 import io.whorl.core.feature.register.RegisterContext;
 import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.version.ByteKey;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -18,6 +20,7 @@ final class RegisterRepair implements WriterTask {
     private final RegisterContext context;
     private final TermWriter writer;
     private final ByteKey key;
+    private final Set<NodeId> lacking;
     private final RepairListener onDone;
 
     interface RepairListener {
@@ -28,10 +31,12 @@ final class RegisterRepair implements WriterTask {
         void onRepaired(RegisterRecord stored, boolean hasSentValue);
     }
 
-    RegisterRepair(RegisterContext context, TermWriter writer, ByteKey key, RepairListener onDone) {
+    RegisterRepair(
+            RegisterContext context, TermWriter writer, ByteKey key, Set<NodeId> lacking, RepairListener onDone) {
         this.context = context;
         this.writer = writer;
         this.key = key;
+        this.lacking = lacking;
         this.onDone = onDone;
     }
 
@@ -88,7 +93,7 @@ final class RegisterRepair implements WriterTask {
         boolean[] released = new boolean[1];
         RegisterReplicaAction action =
                 prefersDigest(rewritten) ? RegisterReplicaAction.STORE_DIGEST : RegisterReplicaAction.STORE;
-        writer.poll(action, key.bytes(), rewritten, poll -> {
+        writer.storeAgain(action, key.bytes(), rewritten, lacking, poll -> {
             if (poll.isMajority() && !released[0]) {
                 released[0] = true;
                 writer.cache(key, rewritten);

@@ -18,7 +18,8 @@ import java.util.Set;
  * Starts a writer's repairs as fast as a {@link TransferWindow} allows, so that their values leave room for callers on a narrow
  * link. A repair that waits here does not hold up the operations on its register.
  *
- * <p>The partitions take turns with large values, unless the repairs of the whole lane have shown that the link has room.
+ * <p>The partitions keep to their own windows and take turns with large values, unless the repairs of the whole lane have shown
+ * that the link has room.
  */
 final class RegisterRepairQueue {
     private static final int MIN_WINDOW_BYTES = 8 << 10;
@@ -28,7 +29,7 @@ final class RegisterRepairQueue {
 
     private static final int UNREAD = -1;
 
-    private record QueuedRepair(ByteKey key, Runnable onDone) {}
+    private record QueuedRepair(ByteKey key, Set<NodeId> lacking, Runnable onDone) {}
 
     private final RegisterContext context;
     private final TermWriter writer;
@@ -53,9 +54,12 @@ final class RegisterRepairQueue {
         this.window = new TransferWindow(MIN_WINDOW_BYTES, context.largeRecordTurn(), MIN_WINDOW_BYTES);
     }
 
-    /** @param onDone not called if the term ends first */
-    void add(ByteKey key, Runnable onDone) {
-        queue.add(new QueuedRepair(key, onDone));
+    /**
+     * @param lacking the nodes that are known to have no record of the register
+     * @param onDone not called if the term ends first
+     */
+    void add(ByteKey key, Set<NodeId> lacking, Runnable onDone) {
+        queue.add(new QueuedRepair(key, lacking, onDone));
         if (queue.size() == 1) {
             window.restartIfIdle(context.now());
             startRepairs();
@@ -76,9 +80,9 @@ final class RegisterRepairQueue {
     }
 
     private void startRepairs() {
-        while (!queue.isEmpty() && !isPausing && window.freeBytes() > 0) {
+        while (!queue.isEmpty() && !isPausing && (window.freeBytes() > 0 || hasLinkRoom())) {
             long pauseNanos = window.pauseNanos(context.now());
-            if (pauseNanos == 0 && nextValueBytes() > link().freeBytes()) {
+            if (pauseNanos == 0 && !hasLinkRoom()) {
                 pauseNanos = window.nanosUntilTurn(nextValueBytes(), context.now());
             }
             if (pauseNanos > 0) {
@@ -91,6 +95,10 @@ final class RegisterRepairQueue {
                 start(queue.remove());
             }
         }
+    }
+
+    private boolean hasLinkRoom() {
+        return nextValueBytes() < link().freeBytes();
     }
 
     private TransferWindow link() {
@@ -116,7 +124,7 @@ final class RegisterRepairQueue {
         Runnable cancellation = () -> link.cancel(linkShare);
         linkCancellations.add(cancellation);
         nextValueBytes = UNREAD;
-        writer.submit(new RegisterRepair(context, writer, repair.key, (stored, hasSentValue) -> {
+        writer.submit(new RegisterRepair(context, writer, repair.key, repair.lacking, (stored, hasSentValue) -> {
             lastValueBytes = valueBytes(stored);
             // A digest crosses any link quickly, and must not open the window for a burst of values.
             window.complete(share, keyBytes + (hasSentValue ? lastValueBytes : 0), context.now());

@@ -16,6 +16,8 @@ import io.whorl.core.version.ByteKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -85,7 +87,11 @@ final class RegisterSweep {
             }
         });
         pendingRepairs = repairs.size() + 1;
-        repairs.forEach(key -> writer.repair(key, () -> onRepaired(upTo)));
+        for (ByteKey key : repairs) {
+            Set<NodeId> lacking = new TreeSet<>(responses.keySet());
+            lacking.removeAll(listing.rows().get(key).byNode.keySet());
+            writer.repair(key, lacking, () -> onRepaired(upTo));
+        }
         onRepaired(upTo);
     }
 

@@ -13,14 +13,17 @@ import io.whorl.core.message.RegisterMessage.RegisterReplicaResponse;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.ByteKey;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -259,12 +262,12 @@ final class TermWriter {
     /** Begins the repairs and purges that need no sweep. */
     void workOffBacklog() {
         backlog.takeTombstonesBefore(term).forEach(this::purge);
-        backlog.takeMissed().forEach(key -> repair(key, () -> {}));
+        backlog.takeMissed().forEach(key -> repair(key, Collections.emptySet(), () -> {}));
     }
 
     /** See {@link RegisterRepairQueue#add}. */
-    void repair(ByteKey key, Runnable onDone) {
-        repairs.add(key, onDone);
+    void repair(ByteKey key, Set<NodeId> lacking, Runnable onDone) {
+        repairs.add(key, lacking, onDone);
     }
 
     // ---- polls
@@ -279,6 +282,18 @@ final class TermWriter {
         RegisterPoll poll = openPoll(RegisterReplicaAction.STORE, key, record, isEnough);
         poll.markAsNewChange();
         poll.begin(id, term, purgedVersion, RegisterReplicaAction.STORE, key, record);
+    }
+
+    /** Stores a record that some replicas have. The lacking nodes get its value at once, which saves a round trip. */
+    void storeAgain(
+            RegisterReplicaAction task,
+            byte[] key,
+            RegisterRecord record,
+            Set<NodeId> lacking,
+            Predicate<RegisterPoll> isEnough) {
+        RegisterPoll poll = openPoll(task, key, record, isEnough);
+        poll.skipDigestFor(lacking);
+        poll.begin(id, term, purgedVersion, task, key, record);
     }
 
     private RegisterPoll openPoll(
