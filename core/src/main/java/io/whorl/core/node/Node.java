@@ -172,6 +172,11 @@ public final class Node implements Gateway, ShutdownControl {
     }
 
     @Override
+    public long maxDistanceNanos() {
+        return liveness.distances().maxDistanceNanos();
+    }
+
+    @Override
     public boolean doAllSupportCrossZoneWrites() {
         ClusterState state = context.newestState();
         return state != null && outbox.doAllSupport(state, ClusterLevel.CROSS_ZONE_WRITES);

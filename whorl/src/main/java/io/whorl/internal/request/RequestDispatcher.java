@@ -77,7 +77,7 @@ public final class RequestDispatcher {
         this.stopListeners = platform.newConcurrentSet();
         this.pending = platform.newConcurrentSet();
         this.threadsInTransaction = platform.newConcurrentSet();
-        this.transactions = new TransactionAdmission(platform);
+        this.transactions = new TransactionAdmission(platform, () -> gateway.maxDistanceNanos());
         this.updates = new UpdateQueues(this);
         this.bulkThrottle = new BulkThrottle(platform);
         this.scanMemory = new ScanMemory(platform, platform.maxHeapBytes());

@@ -3,6 +3,7 @@ package io.whorl.internal.request;
 import io.whorl.internal.platform.Platform;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.LongSupplier;
 
 /**
  * Admits the transactions of a node or client as a whole. The lanes admit single requests. Under overload, all transactions
@@ -18,6 +19,11 @@ public final class TransactionAdmission {
 
     /** A distant cluster needs more transactions in flight: a burst begins with one more for each such time of a commit. */
     private static final long NANOS_PER_INITIAL_TRANSACTION = 20_000_000L;
+
+    /** A long commit may be due to a slow cluster, but a measured distance is idle time, and counts much more. */
+    private static final long DISTANCE_NANOS_PER_TRANSACTION = 500_000L;
+
+    private static final int MAX_TRANSACTIONS_FOR_DISTANCE = 100;
 
     /** A commit should take at most this long. Longer queues gain no throughput, and make writers repeat their requests. */
     private static final long MAX_TARGET_NANOS = 250_000_000L;
@@ -41,6 +47,7 @@ public final class TransactionAdmission {
     private static final int DEQUEUES_PER_SAMPLE = 128;
 
     private final Platform platform;
+    private final LongSupplier distanceNanos;
     private final Set<Thread> waiting = new LinkedHashSet<>();
     private int limit = INITIAL_LIMIT;
     private int active;
@@ -68,8 +75,9 @@ public final class TransactionAdmission {
     /** Until then, a slow commit outweighs fast reads. */
     private long slowUntil;
 
-    TransactionAdmission(Platform platform) {
+    TransactionAdmission(Platform platform, LongSupplier distanceNanos) {
         this.platform = platform;
+        this.distanceNanos = distanceNanos;
         this.slowUntil = platform.nanoTime();
     }
 
@@ -200,7 +208,12 @@ public final class TransactionAdmission {
     }
 
     private int burstLimit() {
-        return INITIAL_LIMIT + (int) (unloadedNanos / NANOS_PER_INITIAL_TRANSACTION);
+        // Commits that are faster than two round trips to the far region have their majorities nearby.
+        long distance = distanceNanos.getAsLong();
+        long forDistance = unloadedNanos < 2 * distance ? 0 : distance / DISTANCE_NANOS_PER_TRANSACTION;
+        return INITIAL_LIMIT
+                + (int) Math.min(MAX_TRANSACTIONS_FOR_DISTANCE, forDistance)
+                + (int) (unloadedNanos / NANOS_PER_INITIAL_TRANSACTION);
     }
 
     private long targetNanos(long timeoutNanos) {

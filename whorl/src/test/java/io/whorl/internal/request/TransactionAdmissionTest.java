@@ -6,21 +6,26 @@ import io.whorl.internal.platform.Platform;
 import java.lang.reflect.Proxy;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests an admission that is at its limit, with a clock that advances only while the caller waits. */
 class TransactionAdmissionTest {
     private static final long SECOND = 1_000_000_000L;
 
     private long now;
+    private long distance;
     private Runnable whileWaiting = () -> {};
-    private final TransactionAdmission admission = new TransactionAdmission((Platform) Proxy.newProxyInstance(
-            Platform.class.getClassLoader(), new Class<?>[] {Platform.class}, (proxy, method, arguments) -> {
-                if (method.getName().equals("parkNanos")) {
-                    now += (Long) arguments[1];
-                    whileWaiting.run();
-                }
-                return now;
-            }));
+    private final TransactionAdmission admission = new TransactionAdmission(
+            (Platform) Proxy.newProxyInstance(
+                    Platform.class.getClassLoader(), new Class<?>[] {Platform.class}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("parkNanos")) {
+                            now += (Long) arguments[1];
+                            whileWaiting.run();
+                        }
+                        return now;
+                    }),
+            () -> distance);
 
     @BeforeEach
     void fill() {
@@ -75,5 +80,19 @@ class TransactionAdmissionTest {
 
         assertThat(admission.admit(SECOND)).isFalse();
         assertThat(admission.admit(2 * SECOND)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 21", "70, 121", "300, 21"})
+    void a_burst_is_large_only_if_distance_explains_the_slow_requests(int distanceMillis, int more) {
+        distance = distanceMillis * SECOND / 1_000;
+        for (int i = 0; i < 4; i++) {
+            admission.onUnloadedRead(SECOND / 14);
+        }
+
+        for (int i = 0; i < more; i++) {
+            assertThat(admission.admit(0)).isTrue();
+        }
+        assertThat(admission.admit(0)).isFalse();
     }
 }

@@ -60,6 +60,11 @@ public interface Gateway {
     /** Returns true if the member is connected, not draining, and not marked dead. */
     boolean isReachable(NodeId node);
 
+    /** Returns the round trip to the farthest member in another region, or 0 if there is none or it is not measured. */
+    default long maxDistanceNanos() {
+        return 0;
+    }
+
     /** Returns true if every member is known to support {@link io.whorl.core.ring.ClusterLevel#CROSS_ZONE_WRITES}. */
     boolean doAllSupportCrossZoneWrites();
 
