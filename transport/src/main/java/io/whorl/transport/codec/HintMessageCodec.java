@@ -6,6 +6,7 @@ import io.whorl.core.message.HintMessage.HandoffResponse;
 import io.whorl.core.message.HintMessage.Hint;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.version.DotSet;
 import io.whorl.transport.wire.Wire;
 import io.whorl.transport.wire.Wire.Envelope.MessageCase;
 import java.nio.ByteBuffer;
@@ -61,7 +62,9 @@ final class HintMessageCodec {
                 .setReplica(FieldCodec.replica(m.replica()))
                 .setVersions(versions(m.versions()))
                 .setGrantBytes(m.grantBytes())
-                .setPauseNanos(m.pauseNanos());
+                .setPauseNanos(m.pauseNanos())
+                .setDurable(FieldCodec.dots(m.durable()))
+                .setCatchingUp(m.catchingUp());
     }
 
     private static List<Wire.Hint> hints(List<Hint> hints) {
@@ -141,6 +144,8 @@ final class HintMessageCodec {
                 FieldCodec.replica(m.hasReplica(), m.getReplica()),
                 List.copyOf(versions),
                 FieldCodec.nonNegative(m.getGrantBytes(), "a limit in bytes"),
-                m.getPauseNanos());
+                m.getPauseNanos(),
+                m.getDurable().isEmpty() ? DotSet.empty() : FieldCodec.dots(m.getDurable()),
+                m.getCatchingUp());
     }
 }
