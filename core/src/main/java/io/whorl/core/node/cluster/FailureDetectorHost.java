@@ -17,6 +17,7 @@ import io.whorl.core.node.runtime.MemberSnapshot;
 import io.whorl.core.node.runtime.NodeContext;
 import io.whorl.core.node.shard.Shard;
 import io.whorl.core.node.shard.ShardGroup;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
@@ -260,6 +261,18 @@ public final class FailureDetectorHost {
                 member.roundTripNanos());
     }
 
+    private String adviceAboutDead(NodeId id) {
+        if (context.state()
+                .flatMap(state -> state.member(id))
+                .filter(member -> member.status() != Member.MembershipStatus.REMOVED)
+                .isEmpty()) {
+            return "It has been removed, and its replicas are being rebuilt";
+        }
+        return isEphemeral.test(id)
+                ? "It is ephemeral, and will be removed unless it returns or has a last copy"
+                : "It remains a member, and fallback nodes cover for it until it is back. Restart it, or repair its network";
+    }
+
     private void onStatusChanged(DetectorOutput.StatusChanged changed) {
         MemberLiveness member = changed.member();
         publish(member);
@@ -280,9 +293,7 @@ public final class FailureDetectorHost {
                     context.describe(id),
                     context.describe(changed.reporter()),
                     durationMillis,
-                    isEphemeral.test(id)
-                            ? "It is ephemeral, and will be removed unless it returns or has a last copy"
-                            : "It remains a member, and fallback nodes cover for it until it is back. Restart it, or repair its network");
+                    adviceAboutDead(id));
             context.emit(new NodeEvent.MemberDied(id.toString()));
         } else {
             LOG.info(
