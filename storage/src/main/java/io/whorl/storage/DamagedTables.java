@@ -142,7 +142,10 @@ final class DamagedTables {
     /** Examines the postponed files again, which reopens the database. Called when damage has made RocksDB reject a write. */
     void onWriteRejected() {
         hasRejectedWrite = true;
-        if (ledger.pending.addAll(ledger.postponed.keySet())) {
+        List<String> repairable = ledger.postponed.keySet().stream()
+                .filter(name -> !ledger.beyondRepair.contains(name))
+                .toList();
+        if (ledger.pending.addAll(repairable)) {
             thread.wake();
         }
     }

@@ -7,19 +7,22 @@ import java.util.List;
 import java.util.Optional;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Records in the {@link DamageMarker} any damage that a {@link DatabaseRepair} cannot remove, before a database is opened. */
 final class StartupScrub {
+    private static final Logger LOG = LoggerFactory.getLogger(StartupScrub.class);
 
     /** Bounds the delay of a start. The {@link TableScrubber} verifies the other files. */
     private static final long MAX_VERIFIED_BYTES = 32 << 20;
 
     private StartupScrub() {}
 
-    static void run(RocksHandles rocks, List<LiveFileMetaData> tables) throws RocksDBException {
+    static void run(RocksHandles rocks, List<LiveFileMetaData> tables) {
         DamageMarker marker = new DamageMarker(rocks.database());
         for (LiveFileMetaData table : tablesToVerify(tables, marker)) {
-            Optional<RocksDBException> damage = TableDamage.find(rocks, table);
+            Optional<RocksDBException> damage = find(rocks, table);
             if (damage.isPresent()) {
                 marker.write(RocksHandles.nameOf(table), damage.get().getMessage());
                 return;
@@ -44,5 +47,14 @@ final class StartupScrub {
                 .filter(table -> marker.names(RocksHandles.nameOf(table)))
                 .forEach(chosen::add);
         return chosen;
+    }
+
+    private static Optional<RocksDBException> find(RocksHandles rocks, LiveFileMetaData table) {
+        try {
+            return TableDamage.find(rocks, table);
+        } catch (RocksDBException e) {
+            LOG.debug("could not verify {}; the error does not show damage", table.fileName(), e);
+            return Optional.empty();
+        }
     }
 }

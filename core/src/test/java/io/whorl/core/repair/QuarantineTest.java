@@ -309,6 +309,32 @@ class QuarantineTest {
     }
 
     @Test
+    void a_second_loss_in_an_accepted_partition_is_reported_while_others_are_unaccepted() {
+        start(BucketOptions.defaults());
+        WorldNode first = nodes.get(0);
+        int partitions = first.node.state().orElseThrow().ring().partitions();
+        for (int round = 0; round < 2; round++) {
+            nodes.get(2).kill();
+            for (int i = 0; i < 10 * partitions; i++) {
+                String key = round + "-" + i;
+                assertThat(first.put(bucket, key, "v").failure).isNull();
+            }
+            for (int i = 0; i < 10 * partitions; i++) {
+                corruptKey(first, round + "-" + i);
+                corruptKey(nodes.get(1), round + "-" + i);
+            }
+            nodes.get(2).start();
+            settle();
+
+            assertThat(first.node.monitor().dataLosses().get(0).partitions()).isEqualTo(partitions);
+            assertThat(first.replicas()).noneMatch(ReplicaSnapshot::quarantined);
+            first.node.changeSubmitter().acceptLoss(bucket, OptionalInt.of(0), count -> {});
+            settle();
+            assertThat(first.node.monitor().dataLosses().get(0).partitions()).isEqualTo(partitions - 1);
+        }
+    }
+
+    @Test
     void a_corrupt_seen_set_or_dot_log_loses_nothing() {
         for (int seed = 0; seed < 12; seed++) {
             world = new TestWorld(seed);

@@ -102,6 +102,9 @@ final class DataLossStore {
         if (losses.removeIf(loss -> isObsolete(loss, state)) || !isPersisted) {
             persist();
         }
+        // A member can lose writes of the same partition again, which an earlier acceptance must not cover.
+        losses.replaceAll(
+                loss -> loss.nodes().stream().anyMatch(state.removed()::contains) ? loss : unacceptedPart(loss));
         List<KnownLoss> sums = sumsByBucket();
         lostReplicas = sums.stream()
                 .flatMap(sum -> sum.partitions().stream().map(partition -> new ReplicaId(sum.bucket(), partition)))
@@ -129,6 +132,10 @@ final class DataLossStore {
                 loss.nodes().stream().map(NodeId::toString).toList());
     }
 
+    private static KnownLoss unacceptedPart(KnownLoss loss) {
+        return new KnownLoss(loss.bucket(), loss.nodes(), loss.unaccepted(), List.of(), unacceptedKeys(loss));
+    }
+
     private static long unacceptedKeys(KnownLoss loss) {
         return loss.keys() == 0
                 ? 0
@@ -144,7 +151,7 @@ final class DataLossStore {
         for (KnownLoss loss : unaccepted()) {
             sums.merge(
                     loss.bucket(),
-                    new KnownLoss(loss.bucket(), loss.nodes(), loss.unaccepted(), List.of(), unacceptedKeys(loss)),
+                    unacceptedPart(loss),
                     (a, b) -> new KnownLoss(
                             a.bucket(),
                             Stream.concat(a.nodes().stream(), b.nodes().stream())
