@@ -66,7 +66,7 @@ public final class DeployedHazelcast implements DeployedStore {
     }
 
     @Override
-    public synchronized long transact() {
+    public long transact() {
         return hazelcast.executeTransaction(transaction -> {
             TransactionalMap<String, Long> pair = transaction.getMap("pair");
             long left = Objects.requireNonNullElse(pair.getForUpdate("left"), 0L) + 1;
@@ -77,9 +77,8 @@ public final class DeployedHazelcast implements DeployedStore {
         });
     }
 
-    /** Waits for a running transaction, whose locks would otherwise block the other members for minutes. */
     @Override
-    public synchronized void stop() {
+    public void stop() {
         hazelcast.shutdown();
     }
 }
