@@ -35,10 +35,6 @@ final class HintCounts {
         return counts.containsKey(target);
     }
 
-    long count(NodeId target, ReplicaId id) {
-        return has(target) ? counts.get(target).getOrDefault(id, 0L) : 0;
-    }
-
     /** Returns the targets that have hints for the replica. */
     List<NodeId> targets(ReplicaId id) {
         List<NodeId> targets = new ArrayList<>(counts.size());

@@ -12,7 +12,6 @@ import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.BucketDefinition;
-import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
@@ -21,7 +20,6 @@ import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.Transport.SendResult;
-import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -59,10 +57,6 @@ import org.slf4j.LoggerFactory;
  * slots. The hints are removed only when the last recipient has stored them durably, and only if the slots have not
  * changed since the batch was first sent. A late response counts like a timely one.
  *
- * <p>Anti-entropy delivers the same writes to a returning target, and its streams cost a fraction of what hints do. The
- * first batch of a replica with many hints therefore has a single one. If the response says that the replica is catching
- * up, its hints are left for the next pass. Otherwise, those that are already durable there are removed without being sent.
- *
  * <p>See docs/internals/replication.md, "Sloppy quorum and hinted handoff". Two choices follow the experience of Dynamo's descendants:
  * handoff is triggered by state rather than by idleness, and the receiver sets the rate.
  */
@@ -74,15 +68,6 @@ public final class HintDispatcher {
     private static final int MAX_BACKOFF_FACTOR = 16;
     private static final int MAX_LATE_BATCHES = 8;
     private static final int REREAD_IN_INTERVALS = 16;
-
-    /** Bounds the wait for anti-entropy after a target's return, because a hint may be the only copy of a write. */
-    private static final int MAX_CATCH_UP_IN_INTERVALS = 60;
-
-    /** How many replicas that are catching up are asked per interval. */
-    private static final int POLLS_PER_INTERVAL = 4;
-
-    /** A replica has many hints if they would fill a batch at this size each. */
-    private static final int TYPICAL_HINT_BYTES = 1 << 10;
 
     private final ReplicaContext shard;
     private final HintStore hints;
@@ -217,11 +202,6 @@ public final class HintDispatcher {
         /** The size of the hint that waits for the node's turn, or 0. It saves reading that hint for each attempt. */
         private long waitingBytes;
 
-        /** What the target has reported as durable in the current replica. Valid only in the epoch of that report. */
-        private DotSet durable = DotSet.empty();
-
-        private long durableEpoch;
-        private long catchUpDeadline = shard.now();
         private boolean inPass;
         private boolean failedInPass;
         private int failures;
@@ -256,7 +236,6 @@ public final class HintDispatcher {
 
         /** Starts a new pass immediately, because the target is back. */
         void onTargetReturned() {
-            catchUpDeadline = shard.now() + MAX_CATCH_UP_IN_INTERVALS * options.interval();
             late.clear();
             window.restart();
             inFlightBatch = null;
@@ -275,50 +254,8 @@ public final class HintDispatcher {
                     window.complete(share, share.bytes(), shard.now());
                     share = null;
                 }
-                boolean isOpen = sent == inFlightBatch;
-                onDelivered(sent.acknowledgedBy(response), isOpen);
-                if (isOpen && after != null && isForTargetAlone(sent)) {
-                    onReplicaReported(response);
-                }
+                onDelivered(sent.acknowledgedBy(response), sent == inFlightBatch);
             }
-        }
-
-        private boolean isForTargetAlone(SentBatch sent) {
-            return sent.slotsEpoch() == lastSlotChange(sent.replica())
-                    && recipients(sent.replica()).equals(List.of(target));
-        }
-
-        private void onReplicaReported(HintMessage.HandoffResponse response) {
-            boolean mayWait = shard.now() - catchUpDeadline < 0
-                    && !shard.state().has(shard.self(), Member.MembershipStatus.LEAVING);
-            if (response.catchingUp() && mayWait && hasManyHints()) {
-                nextReplica();
-                stepAfter(Math.max(window.pauseNanos(shard.now()), options.interval() / POLLS_PER_INTERVAL));
-            } else {
-                durable = response.durable();
-                durableEpoch = shard.state().epoch();
-            }
-        }
-
-        private boolean hasManyHints() {
-            return hints.stored().counts().count(target, replica) > options.batchBytes() / TYPICAL_HINT_BYTES;
-        }
-
-        /** Removes the next hints if the target has their writes, and then leaves the lane to callers for as long as that took. */
-        private boolean tryRemoveCovered() {
-            if (after == null
-                    || durable.isEmpty()
-                    || durableEpoch != shard.state().epoch()) {
-                return false;
-            }
-            long startedAt = shard.now();
-            byte[] last = hints.stored().removeCovered(target, replica, after, durable, options.batchBytes());
-            if (last != null) {
-                after = last;
-                reportIfFinished();
-                stepAfter(shard.now() - startedAt);
-            }
-            return last != null;
         }
 
         /**
@@ -335,19 +272,6 @@ public final class HintDispatcher {
             if (sent.slotsEpoch() == lastSlotChange(sent.replica())) {
                 hints.stored().remove(target, sent.replica(), sent.keys());
             }
-            reportIfFinished();
-            if (isOpen) {
-                inFlightBatch = null;
-                grant = Math.max(1, Math.min(sent.grant(), MAX_BATCH_BYTES));
-                after = sent.batch().upTo();
-                if (after == null) {
-                    nextReplica();
-                }
-                stepAfter(Math.max(window.pauseNanos(shard.now()), Math.min(sent.pause(), options.interval())));
-            }
-        }
-
-        private void reportIfFinished() {
             long finished = hints.budget().takeDeliveredCount(target);
             if (finished > 0) {
                 long toLog = hints.budget().countToLog(target, finished, shard.now());
@@ -359,6 +283,15 @@ public final class HintDispatcher {
                             shard.state().describe(target));
                 }
                 shard.publish(new NodeEvent.HintsHandedOver(target.toString(), finished));
+            }
+            if (isOpen) {
+                inFlightBatch = null;
+                grant = Math.max(1, Math.min(sent.grant(), MAX_BATCH_BYTES));
+                after = sent.batch().upTo();
+                if (after == null) {
+                    nextReplica();
+                }
+                stepAfter(Math.max(window.pauseNanos(shard.now()), Math.min(sent.pause(), options.interval())));
             }
         }
 
@@ -396,7 +329,7 @@ public final class HintDispatcher {
             } else if (!shard.isReachable(target) && !hasMoved()) {
                 rewind();
                 stepAfter(jittered(options.interval()));
-            } else if (!tryRemoveCovered() && tryTakeTurn(waitingBytes)) {
+            } else if (tryTakeTurn(waitingBytes)) {
                 sendNext();
                 window.releaseUnusedTurn(shard.now());
             }
@@ -421,8 +354,8 @@ public final class HintDispatcher {
             while (replica != null) {
                 List<NodeId> to = recipients(replica);
                 if (!to.isEmpty() && to.stream().allMatch(this::isAvailable)) {
-                    int maxBytes = after == null && hasManyHints() ? 1 : Math.min(grant, window.freeBytes());
-                    StoredHints.HintBatch batch = hints.stored().batch(target, replica, after, maxBytes);
+                    StoredHints.HintBatch batch =
+                            hints.stored().batch(target, replica, after, Math.min(grant, window.freeBytes()));
                     if (!batch.hints().isEmpty()) {
                         send(to, batch);
                         return;
@@ -562,7 +495,6 @@ public final class HintDispatcher {
         }
 
         private void nextReplica() {
-            durable = DotSet.empty();
             after = null;
             replica = hints.stored().counts().next(target, replica).orElse(null);
         }

@@ -16,16 +16,13 @@ import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
-import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.StorageFailure;
-import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 
@@ -39,26 +36,18 @@ public final class HintService {
     private final HintStore hints;
     private final int batchBytes;
     private final DoubleSupplier load;
-    private final BiPredicate<ReplicaId, DotSet> catchingUp;
     private int batchesInProgress;
 
     /**
      * @param batchBytes the approximate maximum size of a batch when the lane is idle
      * @param load supplies this lane's load, from 0 to 1
-     * @param catchingUp tests whether a replica is catching up with a peer that has the given dots
      */
-    public HintService(
-            ReplicaContext shard,
-            HintStore hints,
-            int batchBytes,
-            DoubleSupplier load,
-            BiPredicate<ReplicaId, DotSet> catchingUp) {
+    public HintService(ReplicaContext shard, HintStore hints, int batchBytes, DoubleSupplier load) {
         this.shard = shard;
         this.bugs = shard.bugs();
         this.hints = hints;
         this.batchBytes = batchBytes;
         this.load = load;
-        this.catchingUp = catchingUp;
     }
 
     /**
@@ -185,17 +174,7 @@ public final class HintService {
     private HintMessage.HandoffResponse acknowledgement(
             HintMessage.HandoffRequest handOver, List<Long> versions, long elapsedNanos) {
         HandoffGrant grant = HandoffGrant.of(batchBytes, load.getAsDouble(), batchesInProgress, elapsedNanos);
-        DotSet durable = shard.replica(handOver.replica())
-                .filter(replica -> replica.health() == ReplicaHealth.HEALTHY)
-                .map(replica -> replica.durable().bases())
-                .orElse(DotSet.empty());
         return new HintMessage.HandoffResponse(
-                handOver.request(),
-                handOver.replica(),
-                versions,
-                grant.bytes(),
-                grant.pauseNanos(),
-                durable,
-                catchingUp.test(handOver.replica(), handOver.namedDots().dots()));
+                handOver.request(), handOver.replica(), versions, grant.bytes(), grant.pauseNanos());
     }
 }

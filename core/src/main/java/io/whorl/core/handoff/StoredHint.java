@@ -48,9 +48,4 @@ public record StoredHint(long version, DotSet announced, Record record) {
         in.expectEnd();
         return hint;
     }
-
-    /** Returns true if a replica with this seen-set has the hint's writes, and everything that they replace. */
-    boolean isCoveredBy(DotSet seen) {
-        return !announced.isEmpty() && seen.containsAll(announced) && seen.containsAll(record.history());
-    }
 }

@@ -258,38 +258,6 @@ final class StoredHints {
                 sizes.add(existing.get().size);
             }
         });
-        applyRemoval(target, id, batch, sizes);
-    }
-
-    /**
-     * Removes the hints after the key {@code after} that have only dots which are durable on the target. Stops at the first
-     * other hint, or after about {@code maxBytes}. Returns the key of the last removed hint, or null if there was none.
-     */
-    byte[] removeCovered(NodeId target, ReplicaId id, byte[] after, DotSet durable, int maxBytes) {
-        WriteBatch batch = new WriteBatch();
-        List<Long> sizes = new ArrayList<>();
-        byte[] last = null;
-        try (StorageEngine.Cursor cursor = scan(target, id, after)) {
-            for (long read = 0; read < maxBytes && cursor.next(); ) {
-                byte[] storageKey = cursor.key();
-                byte[] stored = cursor.value();
-                if (decode(storageKey, stored)
-                        .filter(hint -> hint.isCoveredBy(durable))
-                        .isEmpty()) {
-                    break;
-                }
-                batch.delete(Space.HINTS, storageKey);
-                sizes.add(size(storageKey, stored));
-                read += stored.length;
-                last = HintKeys.keyOf(storageKey);
-            }
-        } catch (StorageException e) {
-            unreadable.markUnlistable(StorageFailure.requireCorruption(e));
-        }
-        return StorageFailure.runUnlessFull(() -> applyRemoval(target, id, batch, sizes)) ? last : null;
-    }
-
-    private void applyRemoval(NodeId target, ReplicaId id, WriteBatch batch, List<Long> sizes) {
         if (batch.isEmpty()) {
             return;
         }
@@ -355,9 +323,11 @@ final class StoredHints {
      * about {@code maxBytes} bytes.
      */
     HintBatch batch(NodeId target, ReplicaId id, byte[] after, int maxBytes) {
+        byte[] prefix = HintKeys.prefix(target, id);
+        byte[] from = after == null ? prefix : ByteKey.after(HintKeys.hint(target, id, after));
         List<Hint> hints = new ArrayList<>();
         long batchBytes = 0;
-        try (StorageEngine.Cursor cursor = scan(target, id, after)) {
+        try (StorageEngine.Cursor cursor = storage.scan(Space.HINTS, from, ByteKey.endOfPrefix(prefix))) {
             while (cursor.next()) {
                 byte[] storageKey = cursor.key();
                 byte[] stored = cursor.value();
@@ -380,12 +350,6 @@ final class StoredHints {
             expectNone(target, id);
         }
         return new HintBatch(hints, null);
-    }
-
-    private StorageEngine.Cursor scan(NodeId target, ReplicaId id, byte[] after) {
-        byte[] prefix = HintKeys.prefix(target, id);
-        byte[] from = after == null ? prefix : ByteKey.after(HintKeys.hint(target, id, after));
-        return storage.scan(Space.HINTS, from, ByteKey.endOfPrefix(prefix));
     }
 
     /** The engine removes damaged hints that its scrubber has found, and no read of this lane fails in that case. */

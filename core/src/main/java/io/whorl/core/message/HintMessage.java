@@ -117,24 +117,9 @@ public sealed interface HintMessage extends ReplicaMessage {
      * @param versions the versions of the accepted hints, in the order of the request
      * @param grantBytes the approximate maximum size of the next batch
      * @param pauseNanos how long the fallback node must wait before it sends the next batch
-     * @param durable dots that are durable on the target, whose hints need not be sent
-     * @param catchingUp true if the replica is catching up with a peer that has the writes of this batch
      */
-    record HandoffResponse(
-            long request,
-            ReplicaId replica,
-            List<Long> versions,
-            int grantBytes,
-            long pauseNanos,
-            DotSet durable,
-            boolean catchingUp)
-            implements HintMessage, PeerResponse {
-        @Override
-        public HandoffResponse mapDots(UnaryOperator<DotSet> mapper) {
-            return new HandoffResponse(
-                    request, replica, versions, grantBytes, pauseNanos, mapper.apply(durable), catchingUp);
-        }
-    }
+    record HandoffResponse(long request, ReplicaId replica, List<Long> versions, int grantBytes, long pauseNanos)
+            implements HintMessage, PeerResponse {}
 
     /**
      * The hint for one key.

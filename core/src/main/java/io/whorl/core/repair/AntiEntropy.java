@@ -259,14 +259,6 @@ public final class AntiEntropy {
                 .anyMatch(exchange -> exchange.isCatchingUp() && shard.isReachable(exchange.peer()));
     }
 
-    /** Returns true if a large transfer to the replica is due from a peer in this zone that has the given dots. */
-    public boolean isCatchingUpWith(ReplicaId id, DotSet dots) {
-        return exchanges(id).stream()
-                .filter(exchange -> shard.isReachable(exchange.peer()) && !shard.isInOtherZone(exchange.peer()))
-                .anyMatch(exchange ->
-                        exchange.isCatchingUp() && exchange.marks().peerSeen().containsAll(dots));
-    }
-
     /** Forgets a former member, unless a full disk has kept a replica from adopting its new peers. */
     public void forget(NodeId peer) {
         lastMessageAt.remove(peer);

@@ -6,7 +6,6 @@ import io.whorl.core.message.HintMessage.HandoffResponse;
 import io.whorl.core.message.HintMessage.Hint;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.ring.NodeId;
-import io.whorl.core.version.DotSet;
 import io.whorl.transport.wire.Wire;
 import io.whorl.transport.wire.Wire.Envelope.MessageCase;
 import java.nio.ByteBuffer;
@@ -62,9 +61,7 @@ final class HintMessageCodec {
                 .setReplica(FieldCodec.replica(m.replica()))
                 .setVersions(versions(m.versions()))
                 .setGrantBytes(m.grantBytes())
-                .setPauseNanos(m.pauseNanos())
-                .setDurable(FieldCodec.dots(m.durable()))
-                .setCatchingUp(m.catchingUp());
+                .setPauseNanos(m.pauseNanos());
     }
 
     private static List<Wire.Hint> hints(List<Hint> hints) {
@@ -144,8 +141,6 @@ final class HintMessageCodec {
                 FieldCodec.replica(m.hasReplica(), m.getReplica()),
                 List.copyOf(versions),
                 FieldCodec.nonNegative(m.getGrantBytes(), "a limit in bytes"),
-                m.getPauseNanos(),
-                m.getDurable().isEmpty() ? DotSet.empty() : FieldCodec.dots(m.getDurable()),
-                m.getCatchingUp());
+                m.getPauseNanos());
     }
 }
