@@ -21,14 +21,22 @@ final class StartupScrub {
 
     static void run(RocksHandles rocks, List<LiveFileMetaData> tables) {
         DamageMarker marker = new DamageMarker(rocks.database());
+        boolean keepsMarker = false;
         for (LiveFileMetaData table : tablesToVerify(tables, marker)) {
-            Optional<RocksDBException> damage = find(rocks, table);
-            if (damage.isPresent()) {
-                marker.write(RocksHandles.nameOf(table), damage.get().getMessage());
-                return;
+            try {
+                Optional<RocksDBException> damage = TableDamage.find(rocks, table);
+                if (damage.isPresent()) {
+                    marker.write(RocksHandles.nameOf(table), damage.get().getMessage());
+                    return;
+                }
+            } catch (RocksDBException e) {
+                LOG.debug("could not verify {}; the error does not show damage", table.fileName(), e);
+                keepsMarker |= marker.names(RocksHandles.nameOf(table));
             }
         }
-        marker.delete();
+        if (!keepsMarker) {
+            marker.delete();
+        }
     }
 
     private static List<LiveFileMetaData> tablesToVerify(List<LiveFileMetaData> tables, DamageMarker marker) {
@@ -47,14 +55,5 @@ final class StartupScrub {
                 .filter(table -> marker.names(RocksHandles.nameOf(table)))
                 .forEach(chosen::add);
         return chosen;
-    }
-
-    private static Optional<RocksDBException> find(RocksHandles rocks, LiveFileMetaData table) {
-        try {
-            return TableDamage.find(rocks, table);
-        } catch (RocksDBException e) {
-            LOG.debug("could not verify {}; the error does not show damage", table.fileName(), e);
-            return Optional.empty();
-        }
     }
 }

@@ -27,6 +27,9 @@ final class PageQueue {
     private int pages;
     private long bytesInFlight;
 
+    /** A page ends with a whole record, so its requested size is no bound if records can be this large. */
+    private boolean hasSeenOversizedPage;
+
     /** What the next page will probably need. Nearly empty partitions need little, and so are listed in parallel. */
     private long pageBytes = MIN_WINDOW_BYTES;
 
@@ -73,6 +76,7 @@ final class PageQueue {
         long bytes = result.bytes();
         pages--;
         bytesInFlight -= share.bytes();
+        hasSeenOversizedPage |= bytes > 2L * ChangeReader.PAGE_BYTES;
         window.complete(share, bytes, arrivedAt);
         recordBytes = bytes / Math.max(1, result.entries().size());
         long needed = 2 * (result.more() ? Math.max(bytes, share.bytes()) : bytes);
@@ -98,6 +102,6 @@ final class PageQueue {
 
     /** A few pages may always be in flight, so that large records hide the round trip too. */
     private boolean hasMemory() {
-        return pages < (bytesInFlight < MAX_BYTES_IN_FLIGHT ? MAX_PAGES : MAX_FULL_PAGES);
+        return pages < (bytesInFlight < MAX_BYTES_IN_FLIGHT && !hasSeenOversizedPage ? MAX_PAGES : MAX_FULL_PAGES);
     }
 }
