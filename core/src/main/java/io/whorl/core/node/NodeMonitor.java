@@ -20,6 +20,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Departures;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.store.StoredSize;
 import java.util.List;
@@ -90,6 +91,11 @@ public final class NodeMonitor {
     /** Returns true if the node was a member already when it started. Called on the cluster lane. */
     public boolean hasRestarted() {
         return cluster.membership().hasRestarted();
+    }
+
+    /** Returns the members that may never return. Called on the cluster lane. */
+    public Departures departures() {
+        return cluster.membership().departures();
     }
 
     /** Describes what the node is waiting for while it belongs to no cluster. */

@@ -26,8 +26,8 @@ import java.util.Set;
 /**
  * One call of a client, from sending until a member responds.
  *
- * <p>While no member is connected, the call waits. A call to one particular member waits only while a connection to that
- * member is being established. If a member rejects the call without executing it, because it is closing, is full or
+ * <p>While no member is connected, or only closing ones, the call waits. A call to one particular member waits only while a
+ * connection to that member is being established. If a member rejects the call without executing it, because it is closing, is full or
  * cannot reach a quorum, the call tries the next member. If the connection is lost after sending, the call
  * may have been executed, so it is {@linkplain ClientCall#retryCall retried} only if that is safe. A call stops
  * waiting once another cluster has {@linkplain MemberConnections#replacement replaced} the client's.
@@ -211,7 +211,9 @@ final class OutgoingCall<R> {
             if (target != null || remainingNanos() == 1) {
                 return;
             }
-            tried = List.of();
+            // A closing member could disconnect before it rejects the call again, and the outcome would then be
+            // unknown.
+            tried = tried.stream().filter(connections::isClosing).toList();
         }
         send();
     }
@@ -404,8 +406,13 @@ final class OutgoingCall<R> {
             failOver |= closed && failure.outcome() == Outcome.UNKNOWN && prepareRetry();
             tried = new ArrayList<>(tried);
             tried.add(from);
-            if (!failOver || tried.containsAll(candidates())) {
+            // The last connected member may have a successor, which the client finds once that member has gone.
+            boolean awaitsSuccessor = closed && connections.isClosing(from);
+            if (!failOver || (tried.containsAll(candidates()) && !awaitsSuccessor)) {
                 return false;
+            }
+            if (awaitsSuccessor && !mayBeApplied && !isHedged) {
+                wasSent = false;
             }
         }
         send();

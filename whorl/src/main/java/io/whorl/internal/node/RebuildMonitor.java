@@ -3,6 +3,7 @@ package io.whorl.internal.node;
 import io.whorl.core.congestion.Backoff;
 import io.whorl.core.node.NodeMonitor;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Departures;
 import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.core.spi.Lane;
 import java.time.Duration;
@@ -14,7 +15,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Delays the readiness of a node that replaces a lost member until it has rebuilt its replicas from the other members.
  * Otherwise a rolling restart that waits only for readiness would lose in-memory data. A node without a data directory waits
- * for the rebuilds of the other members too, because those may have taken over the slots of its predecessor.
+ * for the rebuilds of the other members too, because those may have taken over the slots of its predecessor. If it was
+ * admitted while that predecessor was still closing, it first waits until the members have removed that one.
  *
  * <p>Every node also waits here until its replicas are open. The node serves requests in the meantime. If the start
  * timeout expires, or the rebuild stalls while a member is down, the node logs a warning and becomes ready anyway.
@@ -33,13 +35,14 @@ final class RebuildMonitor {
     private final long deadline;
 
     private final Runnable done;
+    private final Departures predecessors;
     private long checkedEpoch = -1;
     private int slotsLeft = Integer.MAX_VALUE;
     private long progressAt;
     private boolean logged;
 
     /**
-     * @param lane the lane on which the monitor polls, and calls {@code done} once
+     * @param lane the cluster lane, on which the monitor is created, polls, and calls {@code done} once
      * @param timeout the maximum time to wait, from now
      */
     RebuildMonitor(NodeMonitor node, Lane lane, Duration timeout, Runnable done) {
@@ -47,6 +50,7 @@ final class RebuildMonitor {
         this.lane = lane;
         this.deadline = lane.nanoTime() + timeout.toNanos();
         this.done = done;
+        this.predecessors = node.isPersistent() ? Departures.NONE : node.departures();
     }
 
     /**
@@ -80,16 +84,20 @@ final class RebuildMonitor {
             int before = slotsLeft;
             slotsLeft =
                     RebalanceProgress.slotsToRebuild(state, target -> !node.isPersistent() || target.equals(node.id()));
-            progressAt = slotsLeft < before ? now : progressAt;
+            progressAt = slotsLeft < before || before == 0 ? now : progressAt;
         }
-        if (slotsLeft == 0) {
+        boolean awaitsRemoval = state.unremovedIds().stream().anyMatch(predecessors::contains);
+        if (awaitsRemoval && node.departures().closing().stream().anyMatch(predecessors::contains)) {
+            progressAt = now;
+        }
+        if (slotsLeft == 0 && !awaitsRemoval) {
             if (logged) {
                 LOG.info("node {} has rebuilt its share of the data", node.id());
             }
             done.run();
             return;
         }
-        if (!logged) {
+        if (!logged && slotsLeft > 0) {
             logged = true;
             LOG.info(
                     "node {} replaces a lost node and has no data yet: it serves requests, and will be ready once it"
