@@ -3,6 +3,7 @@ package io.whorl.core.membership;
 import io.whorl.api.Outcome;
 import io.whorl.core.congestion.Backoff;
 import io.whorl.core.membership.agreement.AgreementStore;
+import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
@@ -14,6 +15,8 @@ import io.whorl.core.ring.state.ClusterChange.ChangeRejected;
 import io.whorl.core.ring.state.ClusterChange.ChangeVerdict;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.ClusterStateDraft;
+import io.whorl.core.ring.state.Departures;
+import io.whorl.core.ring.state.Safeguard;
 import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.StorageEngine;
 import java.util.ArrayList;
@@ -47,6 +50,7 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
     private final NodeId self;
     private final long attemptTimeout;
     private final PaxosParticipant agreement;
+    private final RemovalCheck removals;
     private final Map<ChangeRequestKey, QueuedChange> queue = new LinkedHashMap<>();
     private List<QueuedChange> inProposal = List.of();
     private ClusterState proposed;
@@ -68,13 +72,15 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
     private static final class QueuedChange {
         private final ChangeRequestKey key;
         private final ClusterChange change;
+        private final Safeguard safeguard;
         private final ChangeCallback callback;
         private boolean proposed;
         private long expiresAt;
 
-        QueuedChange(ChangeRequestKey key, ClusterChange change, ChangeCallback callback) {
+        QueuedChange(ChangeRequestKey key, ChangeRequest request, ChangeCallback callback) {
             this.key = key;
-            this.change = change;
+            this.change = request.change();
+            this.safeguard = request.safeguard();
             this.callback = callback;
         }
     }
@@ -91,6 +97,7 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
         this.random = random;
         this.self = self;
         this.attemptTimeout = attemptTimeout;
+        this.removals = new RemovalCheck(context, self);
         this.agreement = new PaxosParticipant(context, currentState, new AgreementStore(storage), self, this);
     }
 
@@ -99,17 +106,13 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
     }
 
     /** Queues a change that this voter was asked to make. A repeated request extends the lifetime of the queued one. */
-    void add(NodeId requester, long requestId, ClusterChange change, ChangeCallback callback) {
-        Optional<NodeId> alive =
-                memberDeclaredLost(change).filter(node -> node.equals(self) || context.isConnected(node));
-        if (alive.isPresent()) {
-            callback.onFailed(ChangeFailures.of(new ChangeRejected(
-                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
-                    "member " + currentState.known().describe(alive.get()) + " responds to voter " + self
-                            + ", so it is not lost, and keeps its place: make it leave, or stop it first")));
+    void add(NodeId requester, ChangeRequest request, ChangeCallback callback) {
+        Optional<Failure> objection = removals.objectionIfAlive(currentState.known(), request.change());
+        if (objection.isPresent()) {
+            callback.onFailed(objection.get());
             return;
         }
-        ChangeRequestKey key = new ChangeRequestKey(requester, requestId);
+        ChangeRequestKey key = new ChangeRequestKey(requester, request.request());
         QueuedChange entry = queue.get(key);
         if (entry == null) {
             if (queue.size() >= MAX_QUEUED_CHANGES) {
@@ -119,21 +122,11 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
                         "voter " + self + " has " + MAX_QUEUED_CHANGES + " pending cluster changes; try again later"));
                 return;
             }
-            entry = new QueuedChange(key, change, callback);
+            entry = new QueuedChange(key, request, callback);
             queue.put(key, entry);
         }
         entry.expiresAt = context.now() + REQUEST_LIFETIME_IN_ATTEMPTS * attemptTimeout;
         process();
-    }
-
-    /** Returns the member that a change declares lost, if any. */
-    private static Optional<NodeId> memberDeclaredLost(ClusterChange change) {
-        if (change instanceof ClusterChange.Remove remove) {
-            return Optional.of(remove.node());
-        } else if (change instanceof ClusterChange.Replace replace) {
-            return Optional.of(replace.lost());
-        }
-        return change instanceof ClusterChange.Admit admit ? admit.replaced() : Optional.empty();
     }
 
     /** Removes a request whose caller has stopped waiting. The change may still be applied. */
@@ -203,10 +196,16 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
 
     private void proposeBatch() {
         ClusterState known = currentState.known();
-        ClusterStateDraft draft = new ClusterStateDraft(known, context.bugs(), context.departures());
+        Departures departures = context.departures();
+        ClusterStateDraft draft = new ClusterStateDraft(known, context.bugs(), departures);
         List<QueuedChange> included = new ArrayList<>();
         for (QueuedChange entry : List.copyOf(queue.values())) {
-            Optional<Failure> objection = ClusterLevelCheck.objection(known, entry.change, context);
+            boolean needsOwnEpoch = RemovalCheck.needsOwnEpoch(entry.change, departures);
+            if (needsOwnEpoch && !included.isEmpty()) {
+                continue;
+            }
+            Optional<Failure> objection = ClusterLevelCheck.objection(known, entry.change, context)
+                    .or(() -> removals.objection(known, entry.change, entry.safeguard));
             if (objection.isPresent()) {
                 queue.remove(entry.key);
                 entry.callback.onFailed(objection.get());
@@ -215,6 +214,9 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
             ChangeVerdict verdict = draft.apply(entry.change);
             if (verdict == ClusterChange.APPLIED) {
                 included.add(entry);
+                if (needsOwnEpoch) {
+                    break;
+                }
             } else if (included.isEmpty() && verdict == ClusterChange.ALREADY_APPLIED) {
                 queue.remove(entry.key);
                 entry.callback.onApplied(known);

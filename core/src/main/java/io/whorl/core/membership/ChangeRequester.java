@@ -16,6 +16,7 @@ import io.whorl.core.ring.state.ClusterChange.ChangeRejected;
 import io.whorl.core.ring.state.ClusterChange.ChangeVerdict;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.ClusterStateDraft;
+import io.whorl.core.ring.state.Safeguard;
 import io.whorl.core.spi.Lane;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +41,7 @@ public final class ChangeRequester {
     private long lastRequestId;
 
     private static final class PendingChange {
-        private final ClusterChange change;
+        private final ChangeRequest request;
         private final Callback<ClusterState> callback;
         private final TreeSet<NodeId> rejectedBy = new TreeSet<>();
         private Lane.Timer deadline;
@@ -51,8 +52,8 @@ public final class ChangeRequester {
         private boolean mayBeApplied;
         private long appliedEpoch = Long.MAX_VALUE;
 
-        PendingChange(ClusterChange change, Callback<ClusterState> callback) {
-            this.change = change;
+        PendingChange(ChangeRequest request, Callback<ClusterState> callback) {
+            this.request = request;
             this.callback = callback;
         }
 
@@ -82,9 +83,9 @@ public final class ChangeRequester {
         return ++lastRequestId;
     }
 
-    void change(ClusterChange change, long timeoutNanos, Callback<ClusterState> callback) {
-        PendingChange pending = new PendingChange(change, callback);
+    void change(ClusterChange change, Safeguard safeguard, long timeoutNanos, Callback<ClusterState> callback) {
         long requestId = nextRequestId();
+        PendingChange pending = new PendingChange(new ChangeRequest(requestId, change, safeguard), callback);
         pendingChanges.put(requestId, pending);
         pending.deadline = context.schedule(timeoutNanos, () -> onTimeout(requestId));
         if (completeIfDecided(requestId, pending)) {
@@ -100,7 +101,7 @@ public final class ChangeRequester {
 
     /** Handles another node's request for a change. */
     void onRequest(NodeId from, ChangeRequest message) {
-        queue.add(from, message.request(), message.change(), new ChangeCallback() {
+        queue.add(from, message, new ChangeCallback() {
             @Override
             public void onApplied(ClusterState state) {
                 context.send(
@@ -158,7 +159,7 @@ public final class ChangeRequester {
             remove(requestId).ifPresent(removed -> removed.callback.onSuccess(known));
             return true;
         }
-        ChangeVerdict verdict = new ClusterStateDraft(known).apply(pending.change);
+        ChangeVerdict verdict = new ClusterStateDraft(known).apply(pending.request.change());
         if (verdict == ClusterChange.ALREADY_APPLIED) {
             remove(requestId).ifPresent(removed -> removed.callback.onSuccess(known));
             return true;
@@ -185,7 +186,7 @@ public final class ChangeRequester {
                 continue;
             }
             boolean isSelf = voter.equals(self);
-            if (isSelf || context.send(voter, new ChangeRequest(requestId, pending.change))) {
+            if (isSelf || context.send(voter, pending.request)) {
                 pending.currentVoter = voter;
                 if (!isSelf) {
                     pending.awaitedVoters.add(voter);
@@ -226,7 +227,7 @@ public final class ChangeRequester {
     }
 
     private void submitLocally(long requestId, PendingChange pending) {
-        queue.add(self, requestId, pending.change, new ChangeCallback() {
+        queue.add(self, pending.request, new ChangeCallback() {
             @Override
             public void onApplied(ClusterState state) {
                 remove(requestId).ifPresent(removed -> removed.callback.onSuccess(state));
@@ -263,8 +264,8 @@ public final class ChangeRequester {
 
     private void onTimeout(long requestId) {
         remove(requestId)
-                .ifPresent(pending ->
-                        pending.callback.onFailure(ChangeFailures.timedOut(currentState.known(), pending.change)));
+                .ifPresent(pending -> pending.callback.onFailure(
+                        ChangeFailures.timedOut(currentState.known(), pending.request.change())));
     }
 
     /** Removes a pending request and cancels its timers. The caller must notify the request's callback. */

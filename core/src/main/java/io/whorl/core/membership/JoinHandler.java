@@ -12,6 +12,7 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Safeguard;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -122,22 +123,32 @@ final class JoinHandler {
         // The option may name a member that an earlier node at this address has already replaced. It then says nothing
         // about the data of that earlier node.
         Optional<NodeId> declaredLost = replaces.filter(lost -> isMember(state, lost));
-        if (inFlight.contains(joiner.id())
-                || (declaredLost.isEmpty() && sameAddress.isPresent() && objects(from, request, sameAddress.get()))) {
+        if (inFlight.contains(joiner.id())) {
             return;
         }
-        inFlight.add(joiner.id());
-        admit(from, request, declaredLost.or(() -> sameAddress));
+        if (declaredLost.isPresent() || sameAddress.isEmpty()) {
+            admit(from, request, declaredLost, Safeguard.NONE);
+        } else {
+            replace(from, request, sameAddress.get());
+        }
+    }
+
+    private void replace(NodeId from, DiscoverCluster request, NodeId member) {
+        PlantedBugs bugs = context.bugs();
+        if (bugs.has(PlantedBug.LAST_COPY_REPLACED)) {
+            admit(from, request, Optional.of(member), Safeguard.NONE);
+            return;
+        }
+        Safeguard safeguard = LastCopyCheck.safeguardOf(member, Safeguard.WRITES, request.persistent(), context);
+        if (!objects(from, request, member, safeguard)) {
+            admit(from, request, Optional.of(member), safeguard);
+        }
     }
 
     /** Rejects or defers a node that may not replace the member at its address, and returns true in that case. */
-    private boolean objects(NodeId from, DiscoverCluster request, NodeId member) {
-        PlantedBugs bugs = context.bugs();
-        if (bugs.has(PlantedBug.LAST_COPY_REPLACED)) {
-            return false;
-        }
+    private boolean objects(NodeId from, DiscoverCluster request, NodeId member, Safeguard safeguard) {
         Optional<LastCopyCheck.Objection> objection =
-                LastCopyCheck.objectionToReplacement(currentState.known(), member, request.persistent(), context);
+                LastCopyCheck.objection(currentState.known(), member, safeguard, context::isResponsive);
         if (objection.isEmpty()) {
             return request.damaged() && defersDamaged(from, member);
         }
@@ -217,8 +228,9 @@ final class JoinHandler {
                 .isPresent();
     }
 
-    private void admit(NodeId from, DiscoverCluster request, Optional<NodeId> replaces) {
+    private void admit(NodeId from, DiscoverCluster request, Optional<NodeId> replaces, Safeguard safeguard) {
         Member joiner = request.member();
+        inFlight.add(joiner.id());
         LOG.info(
                 "Node {} at {} asks to join the cluster{}",
                 joiner.id(),
@@ -227,6 +239,7 @@ final class JoinHandler {
                         .orElse(""));
         changes.change(
                 new ClusterChange.Admit(joiner, replaces),
+                safeguard,
                 timeout,
                 Callback.of(
                         state -> {

@@ -4,11 +4,11 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Safeguard;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
@@ -39,30 +39,15 @@ public final class LastCopyCheck {
     private record ReplicaNeed(int replicas, String reason) {}
 
     /**
-     * Returns an objection if the member has the last replica of a partition, or if registers have no majority without
-     * it. There is none for a member that stored its data in memory, because that data has ended with its process.
+     * Returns the safeguard that a member gets. There is none for a member that stored its data in memory, because that data
+     * has ended with its process.
      *
-     * @param assumePersistent whether the member counts as storing its data on disk, if this node does not know
+     * @param onDisk the safeguard for a member that stores its data on disk
+     * @param assumePersistent whether the member counts as such, if this node does not know
      */
-    public static Optional<Objection> objectionToRemoval(
-            ClusterState state, NodeId member, boolean assumePersistent, MembershipContext context) {
-        return objection(
-                state, member, assumePersistent, context, (bucket, slots) -> List.of(needOfKeys(bucket, slots)));
-    }
-
-    /**
-     * Like {@link #objectionToRemoval}, but also objects if the remaining replicas may lack an acknowledged write. An
-     * automatic removal accepts that, because the operator has chosen the time after which a member counts as lost.
-     */
-    static Optional<Objection> objectionToReplacement(
-            ClusterState state, NodeId member, boolean assumePersistent, MembershipContext context) {
-        return objection(state, member, assumePersistent, context, LastCopyCheck::needsOfKeysAndWrites);
-    }
-
-    /** Returns true if the responsive members have all that a member has, wherever that member stores it. */
-    public static boolean isRedundant(ClusterState state, NodeId member, Predicate<NodeId> isResponsive) {
-        return objection(state, member, isResponsive, LastCopyCheck::needsOfKeysAndWrites)
-                .isEmpty();
+    public static Safeguard safeguardOf(
+            NodeId member, Safeguard onDisk, boolean assumePersistent, MembershipContext context) {
+        return context.isPersistent(member).orElse(assumePersistent) ? onDisk : Safeguard.NONE;
     }
 
     /** Predicts how the cluster would respond if a member with a data directory started without its data. */
@@ -74,26 +59,12 @@ public final class LastCopyCheck {
         if (voters.stream().filter(isResponsive).count() < majority) {
             return Optional.of(new Objection("is needed for a majority of the voters", voters.size() < majority));
         }
-        return objection(state, member, isResponsive, LastCopyCheck::needsOfKeysAndWrites);
+        return objection(state, member, Safeguard.WRITES, isResponsive);
     }
 
-    private static Optional<Objection> objection(
-            ClusterState state,
-            NodeId member,
-            boolean assumePersistent,
-            MembershipContext context,
-            BiFunction<BucketDefinition, ReplicaSlots, List<ReplicaNeed>> needs) {
-        if (!context.isPersistent(member).orElse(assumePersistent)) {
-            return Optional.empty();
-        }
-        return objection(state, member, context::isResponsive, needs);
-    }
-
-    private static Optional<Objection> objection(
-            ClusterState state,
-            NodeId member,
-            Predicate<NodeId> isResponsive,
-            BiFunction<BucketDefinition, ReplicaSlots, List<ReplicaNeed>> needs) {
+    /** Returns an objection unless the other responsive members have what the safeguard demands. */
+    public static Optional<Objection> objection(
+            ClusterState state, NodeId member, Safeguard safeguard, Predicate<NodeId> isResponsive) {
         Optional<Objection> temporary = Optional.empty();
         for (BucketDefinition bucket : state.buckets()) {
             Set<List<NodeId>> checked = new LinkedHashSet<>();
@@ -111,7 +82,7 @@ public final class LastCopyCheck {
                         .filter(node -> !node.equals(member))
                         .toList();
                 long responsive = others.stream().filter(isResponsive).count();
-                for (ReplicaNeed need : needs.apply(bucket, slots)) {
+                for (ReplicaNeed need : needs(safeguard, bucket, slots)) {
                     if (slots.readSlotCount() <= need.replicas()) {
                         return Optional.of(new Objection(need.reason(), true));
                     }
@@ -123,6 +94,14 @@ public final class LastCopyCheck {
             }
         }
         return temporary;
+    }
+
+    private static List<ReplicaNeed> needs(Safeguard safeguard, BucketDefinition bucket, ReplicaSlots slots) {
+        return switch (safeguard) {
+            case NONE -> List.of();
+            case KEYS -> List.of(needOfKeys(bucket, slots));
+            case WRITES -> needsOfKeysAndWrites(bucket, slots);
+        };
     }
 
     private static ReplicaNeed needOfKeys(BucketDefinition bucket, ReplicaSlots slots) {

@@ -17,6 +17,7 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Safeguard;
 import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.StorageEngine;
 import java.util.List;
@@ -225,9 +226,9 @@ public final class Membership {
     }
 
     /** Asks the voters to agree on a change. The listener receives the outcome within the timeout. */
-    public void change(ClusterChange change, long timeoutNanos, Callback<ClusterState> listener) {
+    public void change(ClusterChange change, Safeguard safeguard, long timeoutNanos, Callback<ClusterState> listener) {
         if (checkMember(listener)) {
-            changes.change(change, timeoutNanos, listener);
+            changes.change(change, safeguard, timeoutNanos, listener);
         }
     }
 

@@ -8,6 +8,7 @@ import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Safeguard;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -236,7 +237,7 @@ final class Relocation {
         }
         relocating = true;
         ClusterChange.Relocate change = next.get();
-        changes.change(change, 10 * attemptTimeoutNanos, new Callback<>() {
+        changes.change(change, Safeguard.NONE, 10 * attemptTimeoutNanos, new Callback<>() {
             @Override
             public void onSuccess(ClusterState newState) {
                 relocating = false;

@@ -1,5 +1,6 @@
 package io.whorl.core.membership;
 
+import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.Member;
@@ -80,8 +81,7 @@ final class VoteHandover {
         proposing = true;
         queue.add(
                 self,
-                requestId,
-                new ClusterChange.HandOverVote(self, candidates(state)),
+                new ChangeRequest(requestId, new ClusterChange.HandOverVote(self, candidates(state))),
                 new ChangeQueue.ChangeCallback() {
                     @Override
                     public void onApplied(ClusterState applied) {

@@ -3,6 +3,7 @@ package io.whorl.core.message;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Safeguard;
 
 /** The messages with which a node asks the voters to change the cluster state. */
 public sealed interface ChangeMessage extends ClusterMessage {
@@ -13,8 +14,15 @@ public sealed interface ChangeMessage extends ClusterMessage {
     /**
      * Asks a voter to propose a change. Changes are idempotent, so a node may send the same change repeatedly and to
      * any voter.
+     *
+     * @param safeguard ignored by voters of older versions
      */
-    record ChangeRequest(long request, ClusterChange change) implements ChangeMessage {}
+    record ChangeRequest(long request, ClusterChange change, Safeguard safeguard) implements ChangeMessage {
+        /** Creates a request without a safeguard. */
+        public ChangeRequest(long request, ClusterChange change) {
+            this(request, change, Safeguard.NONE);
+        }
+    }
 
     /**
      * The response to {@link ChangeRequest} when the change has been applied, in this state or an earlier one.

@@ -23,6 +23,7 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Safeguard;
 import io.whorl.core.ring.state.codec.ClusterStateCodec;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Space;
@@ -94,7 +95,7 @@ final class GossipModel {
         long epoch = initialState.epoch() + ++changes;
         ClusterChange change = new ClusterChange.CreateBucket(
                 "bucket-" + changes, BucketOptions.builder().build());
-        random.pick(livePeers()).membership.change(change, TIMEOUT_NANOS, new Callback<>() {
+        random.pick(livePeers()).membership.change(change, Safeguard.NONE, TIMEOUT_NANOS, new Callback<>() {
             @Override
             public void onSuccess(ClusterState state) {}
 

@@ -12,6 +12,7 @@ import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.consensus.Acceptance;
 import io.whorl.core.message.consensus.Ballot;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.Safeguard;
 import io.whorl.core.ring.state.codec.ChangeCodec;
 import io.whorl.transport.wire.Wire;
 import io.whorl.transport.wire.Wire.Envelope.MessageCase;
@@ -97,7 +98,9 @@ final class AgreementMessageCodec {
     private static Wire.AskChange.Builder encode(ChangeRequest m) {
         return Wire.AskChange.newBuilder()
                 .setRequest(m.request())
-                .setChange(UnsafeByteOperations.unsafeWrap(ChangeCodec.encode(m.change())));
+                .setChange(UnsafeByteOperations.unsafeWrap(ChangeCodec.encode(m.change())))
+                .setKeepsKeys(m.safeguard() == Safeguard.KEYS)
+                .setKeepsWrites(m.safeguard() == Safeguard.WRITES);
     }
 
     private static Wire.ChangeMade.Builder encode(ChangeApplied m) {
@@ -125,7 +128,14 @@ final class AgreementMessageCodec {
 
     private static ChangeRequest decode(Wire.AskChange m) {
         return new ChangeRequest(
-                m.getRequest(), ChangeCodec.decode(m.getChange().toByteArray()));
+                m.getRequest(), ChangeCodec.decode(m.getChange().toByteArray()), safeguard(m));
+    }
+
+    private static Safeguard safeguard(Wire.AskChange m) {
+        if (m.getKeepsWrites()) {
+            return Safeguard.WRITES;
+        }
+        return m.getKeepsKeys() ? Safeguard.KEYS : Safeguard.NONE;
     }
 
     private static ChangeApplied decode(Wire.ChangeMade m) {

@@ -56,6 +56,7 @@ import io.whorl.core.message.value.CandidateRange;
 import io.whorl.core.message.value.KeyedMutation;
 import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.state.Safeguard;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -288,7 +289,7 @@ public final class MessageGenerator extends ValueGenerator {
             () -> new AgreementMessage.Propose(ballot(), state()),
             () -> new AgreementMessage.ProposalAccepted(positive() + 1, ballot()),
             () -> new AgreementMessage.BallotRejected(positive() + 1, ballot(), ballot()),
-            () -> new ChangeRequest(number(), change()),
+            () -> new ChangeRequest(number(), change(), oneOf(Safeguard.values())),
             () -> new ChangeApplied(number(), state(), flag()),
             () -> new ChangeFailed(number(), failure()),
             () -> new ProposeRecovery(number(), number(), List.of(node(), node())),

@@ -9,6 +9,7 @@ import io.whorl.core.node.runtime.NodeContext;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Safeguard;
 import io.whorl.core.spi.Lane;
 import java.time.Duration;
 import java.util.List;
@@ -82,6 +83,7 @@ final class AutomaticRemoval {
                             maxDowntimeNanos / SECOND);
                     remove(
                             member,
+                            safeguardOf(member),
                             failure -> failure.ifPresent(cause -> LOG.warn(
                                     "Node {}: member {} could not be removed: {}",
                                     context.id(),
@@ -97,7 +99,7 @@ final class AutomaticRemoval {
      */
     boolean mayRemove(ClusterState state, NodeId member, String cause) {
         Optional<LastCopyCheck.Objection> objection =
-                LastCopyCheck.objectionToRemoval(state, member, membershipHost.isPersistent(), membershipHost);
+                LastCopyCheck.objection(state, member, safeguardOf(member), membershipHost::isResponsive);
         if (objection.isPresent() && kept.add(member)) {
             LOG.warn(
                     "Node {}: member {} {}, but is not removed, because it {}. Start it; if its data is permanently lost, remove or replace it",
@@ -109,16 +111,22 @@ final class AutomaticRemoval {
         return objection.isEmpty();
     }
 
+    /** An overdue member counts as lost, so it is removed even if it may have the only copy of an acknowledged write. */
+    Safeguard safeguardOf(NodeId overdue) {
+        return LastCopyCheck.safeguardOf(overdue, Safeguard.KEYS, membershipHost.isPersistent(), membershipHost);
+    }
+
     /** Forgets the warnings about members that have returned or are gone. */
     void forgetReturned() {
         kept.removeIf(member -> !liveness.isSuspect(member));
     }
 
     /** @param done receives the failure, if the proposal has failed */
-    void remove(NodeId member, Consumer<Optional<Failure>> done) {
+    void remove(NodeId member, Safeguard safeguard, Consumer<Optional<Failure>> done) {
         losses.warnBeforeChange(new ClusterChange.Remove(member));
-        membershipHost.change(
-                new ClusterChange.Remove(member),
+        membershipHost.remove(
+                member,
+                safeguard,
                 TIMEOUT_NANOS,
                 Callback.of(
                         newState -> {

@@ -91,7 +91,7 @@ public final class DataLossReporter {
         }
         LastCopies.between(state, result.state())
                 .forEach(lost -> toDataLoss(lost, CopiesLeft.NONE).ifPresent(losses::add));
-        removedMember(change)
+        change.lostMember()
                 .ifPresent(member -> LastCopies.onlyReachableOn(state, member, outbox::isReachable).stream()
                         .filter(lost -> !lost.nodes().isEmpty())
                         .forEach(lost ->
@@ -135,15 +135,6 @@ public final class DataLossReporter {
                 context.emit(new NodeEvent.DataLost(loss));
             }
         }
-    }
-
-    private static Optional<NodeId> removedMember(ClusterChange change) {
-        if (change instanceof ClusterChange.Remove remove) {
-            return Optional.of(remove.node());
-        } else if (change instanceof ClusterChange.Replace replace) {
-            return Optional.of(replace.lost());
-        }
-        return change instanceof ClusterChange.Admit admit ? admit.replaced() : Optional.empty();
     }
 
     private Optional<DataLoss> singleCopyRisk(ClusterState state, BucketDefinition bucket) {

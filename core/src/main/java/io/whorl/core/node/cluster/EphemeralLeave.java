@@ -10,6 +10,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.RebalanceProgress;
+import io.whorl.core.ring.state.Safeguard;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -213,7 +214,8 @@ final class EphemeralLeave {
         List<NodeId> staying = stayingMembers(state).stream()
                 .filter(cluster.membership()::isResponsive)
                 .toList();
-        if (LastCopyCheck.isRedundant(state, context.id(), staying::contains)) {
+        if (LastCopyCheck.objection(state, context.id(), Safeguard.WRITES, staying::contains)
+                .isEmpty()) {
             return "The other members will remove it and rebuild its replicas";
         }
         return "The members that stay may lack some of its writes, or a majority for registers"

@@ -11,6 +11,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.Departures;
 import io.whorl.core.ring.state.RebalanceProgress;
+import io.whorl.core.ring.state.Safeguard;
 import io.whorl.core.spi.StorageFailure;
 import java.util.List;
 import java.util.Map;
@@ -144,7 +145,7 @@ public final class EphemeralRemoval {
     }
 
     private boolean isDue(ClusterState state, NodeId member) {
-        if (hasLostData(member) || membership.now() - lostSince.get(member) >= MAX_DOWNTIME_NANOS) {
+        if (isOverdue(member)) {
             return removal.mayRemove(state, member, "is ephemeral and has been gone for a minute");
         }
         // When all nodes restart, some come up later than others.
@@ -153,10 +154,15 @@ public final class EphemeralRemoval {
                 && isRedundant(member);
     }
 
+    private boolean isOverdue(NodeId member) {
+        return hasLostData(member) || membership.now() - lostSince.get(member) >= MAX_DOWNTIME_NANOS;
+    }
+
     private void remove(NodeId member) {
         isProposing = true;
         String name = context.describe(member);
-        removal.remove(member, failure -> {
+        Safeguard safeguard = isOverdue(member) ? removal.safeguardOf(member) : Safeguard.WRITES;
+        removal.remove(member, safeguard, failure -> {
             isProposing = false;
             if (failure.isEmpty()) {
                 LOG.info(
@@ -196,6 +202,7 @@ public final class EphemeralRemoval {
     }
 
     private boolean isRedundant(NodeId member) {
-        return LastCopyCheck.isRedundant(context.newestState(), member, membership::isResponsive);
+        return LastCopyCheck.objection(context.newestState(), member, Safeguard.WRITES, membership::isResponsive)
+                .isEmpty();
     }
 }

@@ -28,6 +28,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.Departures;
+import io.whorl.core.ring.state.Safeguard;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport.SendResult;
 import java.util.ArrayList;
@@ -158,7 +159,12 @@ public final class MembershipHost implements MembershipContext {
         if (change.equals(new ClusterChange.Leave(context.id()))) {
             cluster.ephemeralLeave().onLeaveRequested();
         }
-        membership.change(change, timeoutNanos, callback);
+        membership.change(change, Safeguard.NONE, timeoutNanos, callback);
+    }
+
+    /** Asks the voters to remove a member that no operator has declared lost. */
+    void remove(NodeId member, Safeguard safeguard, long timeoutNanos, Callback<ClusterState> callback) {
+        membership.change(new ClusterChange.Remove(member), safeguard, timeoutNanos, callback);
     }
 
     boolean isClosing() {

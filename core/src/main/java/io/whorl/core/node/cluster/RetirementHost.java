@@ -26,6 +26,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.RetirementState;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Safeguard;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
@@ -274,6 +275,7 @@ final class RetirementHost implements RetirementContext {
     public void propose(ClusterChange change) {
         membership.change(
                 change,
+                Safeguard.NONE,
                 context.options().nanos(NodeOptions.RETIREMENT_INTERVAL) / 2,
                 Callback.of(
                         state -> {

@@ -12,6 +12,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.LastCopies;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
@@ -198,22 +199,14 @@ final class DrivenMove {
             unreachableSince = -1;
         } else if (unreachableSince < 0) {
             unreachableSince = now;
-        } else if (now - unreachableSince >= excludeAfter && isRebuildable(outgoing)) {
+        } else if (now - unreachableSince >= excludeAfter && isRebuildable()) {
             services.reports().propose(new ClusterChange.ExcludeSource(id()));
         }
     }
 
-    private boolean isRebuildable(NodeId without) {
-        for (BucketDefinition bucket : shard.state().affectedBuckets(move)) {
-            ReplicaSlots slots = slots(bucket);
-            long others = sources(slots).stream()
-                    .filter(node -> !node.equals(without) && shard.isReachable(node))
-                    .count();
-            if (others < slots.sourcesForRebuild(Integer.MAX_VALUE) || !zones.mayExclude(bucket)) {
-                return false;
-            }
-        }
-        return true;
+    private boolean isRebuildable() {
+        return LastCopies.isRebuildable(shard.state(), move, shard::isReachable)
+                && shard.state().affectedBuckets(move).stream().allMatch(zones::mayExclude);
     }
 
     private ReplicaSlots slots(BucketDefinition bucket) {

@@ -20,6 +20,16 @@ public sealed interface ClusterChange {
     /** The change cannot be applied in this epoch, but may succeed in a later one. */
     ChangeVerdict RETRY_LATER = new RetryLater();
 
+    /** Returns the member that this change declares lost, if any. */
+    default Optional<NodeId> lostMember() {
+        if (this instanceof Remove remove) {
+            return Optional.of(remove.node());
+        } else if (this instanceof Replace replace) {
+            return Optional.of(replace.lost());
+        }
+        return this instanceof Admit admit ? admit.replaced() : Optional.empty();
+    }
+
     /** The outcome of an attempt to apply a change. */
     sealed interface ChangeVerdict {}
 

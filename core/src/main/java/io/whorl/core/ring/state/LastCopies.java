@@ -6,6 +6,7 @@ import io.whorl.core.ring.Move;
 import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.ReplicaSlots;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -162,5 +163,19 @@ public final class LastCopies {
 
     private static boolean isRemoved(ClusterState state, NodeId node) {
         return state.member(node).isEmpty() || state.has(node, Member.MembershipStatus.REMOVED);
+    }
+
+    /** Returns true if the slot of a move can be rebuilt without its old owner, and then has every acknowledged write. */
+    public static boolean isRebuildable(ClusterState state, Move move, Predicate<NodeId> isReachable) {
+        for (BucketDefinition bucket : state.affectedBuckets(move)) {
+            ReplicaSlots slots = state.slots(bucket, move.partition());
+            long others = slots.readers().stream()
+                    .filter(node -> !move.involves(node) && isReachable.test(node))
+                    .count();
+            if (others < slots.sourcesForRebuild(Integer.MAX_VALUE)) {
+                return false;
+            }
+        }
+        return true;
     }
 }

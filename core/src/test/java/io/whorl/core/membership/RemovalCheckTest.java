@@ -1,0 +1,153 @@
+package io.whorl.core.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.AgreementMessage;
+import io.whorl.core.message.ChangeMessage.ChangeRequest;
+import io.whorl.core.message.ClusterMessage.DiscoverCluster;
+import io.whorl.core.message.MoveMessage;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.Move;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.testing.RecordingCallback;
+import io.whorl.core.testing.TestStorage;
+import io.whorl.core.testing.TestWorld;
+import io.whorl.core.testing.WorldNode;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that two changes do not cost registers their majority, although each was safe when it was requested. */
+class RemovalCheckTest {
+    private final TestWorld world = new TestWorld(11);
+    private final List<WorldNode> nodes = world.cluster(5);
+    private final BucketDefinition registers =
+            nodes.get(0).bucket("b", BucketOptions.builder().linearizable().build());
+
+    /** The voter that every node asks first. */
+    private final WorldNode voter =
+            node(nodes.get(0).node.state().orElseThrow().voters().get(0));
+
+    private final List<WorldNode> replicaNodes = replicaNodesWithoutVoter();
+    private final WorldNode requester = replicaNodes.get(0);
+    private final WorldNode absent = replicaNodes.get(1);
+    private final WorldNode lost = replicaNodes.get(2);
+
+    @Test
+    void a_delayed_automatic_removal_is_refused_after_another_removal() {
+        enableAutomaticRemoval(requester);
+        world.loses = message -> message.is(MoveMessage.class);
+        absent.kill();
+
+        overtakeRequestWithRemoval();
+
+        assertThat(state().removed()).containsExactly(lost.id());
+    }
+
+    @Test
+    void a_delayed_replacement_at_the_same_address_is_refused_after_another_removal() {
+        world.run(10_000);
+        world.loses = message ->
+                message.is(MoveMessage.class) || (message.is(DiscoverCluster.class) && message.to() != requester);
+        absent.kill();
+        absent.storage = new TestStorage();
+        absent.contacts(requester).start();
+
+        overtakeRequestWithRemoval();
+
+        assertThat(state().removed()).containsExactly(lost.id());
+    }
+
+    @Test
+    void a_member_that_returns_before_its_automatic_removal_is_proposed_again_stays() {
+        enableAutomaticRemoval(voter);
+        world.holds = message -> message.is(AgreementMessage.Prepare.class);
+        absent.kill();
+        world.until(() -> !world.held.isEmpty());
+
+        absent.start();
+        world.run(3_000);
+        world.holds = message -> false;
+        world.run(20_000);
+
+        assertThat(state().removed()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_old_owner_of_a_slot_is_not_excluded_after_a_removal(boolean areQueuedTogether) {
+        world.loses = message -> message.is(MoveMessage.class);
+        absent.change(new ClusterChange.Leave(absent.id()));
+        world.run(5_000);
+        Move move = state().layout().moves().stream()
+                .filter(any -> !any.involves(lost.id())
+                        && state().slots(registers, any.partition()).isReader(lost.id()))
+                .findFirst()
+                .orElseThrow();
+        lost.kill();
+        world.run(100);
+
+        if (areQueuedTogether) {
+            voter.change(new ClusterChange.CreateBucket("ahead", BucketOptions.defaults()));
+        }
+        voter.change(new ClusterChange.Remove(lost.id()));
+        world.until(() -> areQueuedTogether || state().removed().contains(lost.id()));
+        RecordingCallback<ClusterState> exclusion = voter.change(
+                new ClusterChange.ExcludeSource(new ClusterChange.MoveId(move.partition(), move.startEpoch())));
+        world.run(5_000);
+
+        assertThat(state().slots(registers, move.partition()).readers()).hasSize(2);
+        assertThat(exclusion.failure.detail()).contains("cannot be rebuilt without member");
+    }
+
+    private void enableAutomaticRemoval(WorldNode node) {
+        node.kill();
+        node.options = config -> config.with(NodeOptions.REMOVE_AFTER, Duration.ofSeconds(1));
+        node.start();
+        world.run(10_000);
+    }
+
+    /** Holds back the request to give up {@link #absent} until {@link #lost} has been removed. */
+    private void overtakeRequestWithRemoval() {
+        world.holds = message -> message.envelope().message() instanceof ChangeRequest request
+                && request.change().lostMember().isPresent();
+        world.until(() -> !world.held.isEmpty());
+        lost.kill();
+        world.run(100);
+        voter.change(new ClusterChange.Remove(lost.id()));
+        world.until(() -> state().removed().contains(lost.id()));
+        world.holds = message -> false;
+        world.release();
+        world.run(20_000);
+    }
+
+    /** Returns the replica nodes of one partition, with any voters first. */
+    private List<WorldNode> replicaNodesWithoutVoter() {
+        world.run(1_000);
+        return IntStream.range(0, state().ring().partitions())
+                .mapToObj(partition -> state().slots(registers, partition).readers())
+                .filter(ids -> !ids.contains(voter.id()))
+                .findFirst()
+                .orElseThrow()
+                .stream()
+                .sorted(Comparator.comparing(id -> !state().voters().contains(id)))
+                .map(this::node)
+                .toList();
+    }
+
+    private WorldNode node(NodeId id) {
+        return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
+    }
+
+    private ClusterState state() {
+        return voter.node.state().orElseThrow();
+    }
+}
