@@ -22,6 +22,18 @@ record HandoffGrant(int bytes, long pauseNanos) {
     static HandoffGrant of(int batchBytes, double load, int others, long elapsedNanos) {
         double busy = Math.max(0, Math.min(1, load));
         int bytes = (int) Math.max(1, batchBytes * (1 - busy) / (1 + others));
-        return new HandoffGrant(bytes, (long) (elapsedNanos * (1 + MAX_EXTRA_PAUSE_FACTOR * busy)));
+        return new HandoffGrant(bytes, pauseNanos(elapsedNanos, busy));
+    }
+
+    /**
+     * Returns this grant with the pause of a receiver under full load, for a replica that is catching up. A stream delivers the
+     * same writes at a fraction of the cost. The hints do not stop, because one may be the only copy of a write.
+     */
+    HandoffGrant yieldingToRepair(long elapsedNanos) {
+        return new HandoffGrant(bytes, pauseNanos(elapsedNanos, 1));
+    }
+
+    private static long pauseNanos(long elapsedNanos, double load) {
+        return (long) (elapsedNanos * (1 + MAX_EXTRA_PAUSE_FACTOR * load));
     }
 }

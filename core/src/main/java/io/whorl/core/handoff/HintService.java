@@ -16,8 +16,10 @@ import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.StorageFailure;
+import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 
 /**
  * Serves the requests that this node receives as a fallback node, and merges the hints that fallback nodes deliver to
@@ -36,18 +39,26 @@ public final class HintService {
     private final HintStore hints;
     private final int batchBytes;
     private final DoubleSupplier load;
+    private final Predicate<ReplicaId> isCatchingUp;
     private int batchesInProgress;
 
     /**
      * @param batchBytes the approximate maximum size of a batch when the lane is idle
      * @param load supplies this lane's load, from 0 to 1
+     * @param isCatchingUp tests whether anti-entropy has a large transfer to a replica
      */
-    public HintService(ReplicaContext shard, HintStore hints, int batchBytes, DoubleSupplier load) {
+    public HintService(
+            ReplicaContext shard,
+            HintStore hints,
+            int batchBytes,
+            DoubleSupplier load,
+            Predicate<ReplicaId> isCatchingUp) {
         this.shard = shard;
         this.bugs = shard.bugs();
         this.hints = hints;
         this.batchBytes = batchBytes;
         this.load = load;
+        this.isCatchingUp = isCatchingUp;
     }
 
     /**
@@ -149,10 +160,14 @@ public final class HintService {
             return;
         }
         long startedAt = shard.now();
+        DotSet reflected =
+                replica.get().health() == ReplicaHealth.HEALTHY ? replica.get().seen() : DotSet.empty();
         List<IncomingRecord> records = new ArrayList<>(handOver.hints().size());
         List<Long> versions = new ArrayList<>(handOver.hints().size());
         for (Hint hint : handOver.hints()) {
-            records.add(new IncomingRecord(hint.key(), hint.record(), hint.announced()));
+            if (!isCovered(hint, reflected)) {
+                records.add(new IncomingRecord(hint.key(), hint.record(), hint.announced()));
+            }
             versions.add(hint.version());
         }
         replica.get().receive(records);
@@ -171,9 +186,19 @@ public final class HintService {
         shard.syncs().afterSync(respond);
     }
 
+    /** Returns true if a replica with this seen-set has the hint's writes, so that it need not look the key up. */
+    private static boolean isCovered(Hint hint, DotSet seen) {
+        return !hint.announced().isEmpty()
+                && seen.containsAll(hint.announced())
+                && seen.containsAll(hint.record().history());
+    }
+
     private HintMessage.HandoffResponse acknowledgement(
             HintMessage.HandoffRequest handOver, List<Long> versions, long elapsedNanos) {
         HandoffGrant grant = HandoffGrant.of(batchBytes, load.getAsDouble(), batchesInProgress, elapsedNanos);
+        if (isCatchingUp.test(handOver.replica())) {
+            grant = grant.yieldingToRepair(elapsedNanos);
+        }
         return new HintMessage.HandoffResponse(
                 handOver.request(), handOver.replica(), versions, grant.bytes(), grant.pauseNanos());
     }

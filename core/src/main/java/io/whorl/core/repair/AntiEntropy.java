@@ -254,7 +254,7 @@ public final class AntiEntropy {
     }
 
     /** Returns true if a large transfer to the replica is running, or is waiting for its turn. */
-    private boolean isCatchingUp(ReplicaId id) {
+    public boolean isCatchingUp(ReplicaId id) {
         return exchanges(id).stream()
                 .anyMatch(exchange -> exchange.isCatchingUp() && shard.isReachable(exchange.peer()));
     }

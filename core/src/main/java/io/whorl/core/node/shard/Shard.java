@@ -223,8 +223,8 @@ public final class Shard {
         transfers = new SlotMover(context, transferServices, ownsPartition, options.nanos(NodeOptions.EXCLUDE_AFTER));
         handover =
                 new HintDispatcher(context, hints, requestIds, options.get(NodeOptions.HINTS), random.fork("handover"));
-        hintService =
-                new HintService(context, hints, options.get(NodeOptions.HINTS).batchBytes(), requests::load);
+        hintService = new HintService(
+                context, hints, options.get(NodeOptions.HINTS).batchBytes(), requests::load, antiEntropy::isCatchingUp);
         QueryQueue queries = new QueryQueue(context);
         service = new ReplicaService(order, subtotals, antiEntropy, hintService, queries, epochExchange, cluster);
         followers = new FollowRouter(context, followedBuckets, cluster::isLost);
