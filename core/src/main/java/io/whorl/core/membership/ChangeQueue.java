@@ -50,7 +50,6 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
     private final NodeId self;
     private final long attemptTimeout;
     private final PaxosParticipant agreement;
-    private final RemovalCheck removals;
     private final Map<ChangeRequestKey, QueuedChange> queue = new LinkedHashMap<>();
     private List<QueuedChange> inProposal = List.of();
     private ClusterState proposed;
@@ -97,7 +96,6 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
         this.random = random;
         this.self = self;
         this.attemptTimeout = attemptTimeout;
-        this.removals = new RemovalCheck(context, self);
         this.agreement = new PaxosParticipant(context, currentState, new AgreementStore(storage), self, this);
     }
 
@@ -107,9 +105,13 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
 
     /** Queues a change that this voter was asked to make. A repeated request extends the lifetime of the queued one. */
     void add(NodeId requester, ChangeRequest request, ChangeCallback callback) {
-        Optional<Failure> objection = removals.objectionIfAlive(currentState.known(), request.change());
-        if (objection.isPresent()) {
-            callback.onFailed(objection.get());
+        Optional<NodeId> alive =
+                request.change().lostMember().filter(node -> node.equals(self) || context.isConnected(node));
+        if (alive.isPresent()) {
+            callback.onFailed(ChangeFailures.of(new ChangeRejected(
+                    ClusterChange.RejectionCategory.NOT_POSSIBLE,
+                    "member " + currentState.known().describe(alive.get()) + " responds to voter " + self
+                            + ", so it is not lost, and keeps its place: make it leave, or stop it first")));
             return;
         }
         ChangeRequestKey key = new ChangeRequestKey(requester, request.request());
@@ -205,7 +207,7 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
                 continue;
             }
             Optional<Failure> objection = ClusterLevelCheck.objection(known, entry.change, context)
-                    .or(() -> removals.objection(known, entry.change, entry.safeguard));
+                    .or(() -> RemovalCheck.objection(known, entry.change, entry.safeguard));
             if (objection.isPresent()) {
                 queue.remove(entry.key);
                 entry.callback.onFailed(objection.get());

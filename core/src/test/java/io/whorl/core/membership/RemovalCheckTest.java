@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
-import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.ClusterMessage.DiscoverCluster;
 import io.whorl.core.message.MoveMessage;
@@ -43,7 +42,7 @@ class RemovalCheckTest {
 
     @Test
     void a_delayed_automatic_removal_is_refused_after_another_removal() {
-        enableAutomaticRemoval(requester);
+        enableAutomaticRemoval();
         world.loses = message -> message.is(MoveMessage.class);
         absent.kill();
 
@@ -67,18 +66,14 @@ class RemovalCheckTest {
     }
 
     @Test
-    void a_member_that_returns_before_its_automatic_removal_is_proposed_again_stays() {
-        enableAutomaticRemoval(voter);
-        world.holds = message -> message.is(AgreementMessage.Prepare.class);
+    void a_cut_link_between_the_voter_and_a_remaining_replica_does_not_prevent_a_removal() {
+        enableAutomaticRemoval();
+        world.cut(voter, lost);
+
         absent.kill();
-        world.until(() -> !world.held.isEmpty());
+        world.run(60_000);
 
-        absent.start();
-        world.run(3_000);
-        world.holds = message -> false;
-        world.run(20_000);
-
-        assertThat(state().removed()).isEmpty();
+        assertThat(state().removed()).containsExactly(absent.id());
     }
 
     @ParameterizedTest
@@ -108,10 +103,10 @@ class RemovalCheckTest {
         assertThat(exclusion.failure.detail()).contains("cannot be rebuilt without member");
     }
 
-    private void enableAutomaticRemoval(WorldNode node) {
-        node.kill();
-        node.options = config -> config.with(NodeOptions.REMOVE_AFTER, Duration.ofSeconds(1));
-        node.start();
+    private void enableAutomaticRemoval() {
+        requester.kill();
+        requester.options = config -> config.with(NodeOptions.REMOVE_AFTER, Duration.ofSeconds(1));
+        requester.start();
         world.run(10_000);
     }
 

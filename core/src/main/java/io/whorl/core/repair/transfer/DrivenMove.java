@@ -199,14 +199,10 @@ final class DrivenMove {
             unreachableSince = -1;
         } else if (unreachableSince < 0) {
             unreachableSince = now;
-        } else if (now - unreachableSince >= excludeAfter && isRebuildable()) {
+        } else if (now - unreachableSince >= excludeAfter
+                && LastCopies.isRebuildable(shard.state(), move, shard::isReachable)) {
             services.reports().propose(new ClusterChange.ExcludeSource(id()));
         }
-    }
-
-    private boolean isRebuildable() {
-        return LastCopies.isRebuildable(shard.state(), move, shard::isReachable)
-                && shard.state().affectedBuckets(move).stream().allMatch(zones::mayExclude);
     }
 
     private ReplicaSlots slots(BucketDefinition bucket) {

@@ -78,18 +78,6 @@ final class ZoneHandover {
         return upToDate >= Math.min(slots.writeQuorum(), remaining.size());
     }
 
-    /** Returns true if every majority of the outgoing node's zone includes another replica node that is reachable. */
-    boolean mayExclude(BucketDefinition bucket) {
-        NodeId outgoing = move.outgoing().orElseThrow();
-        if (!ZoneSlots.mayHaveLocalWrites(shard.state(), outgoing)) {
-            return true;
-        }
-        ReplicaSlots slots = slotsInZoneOf(outgoing, bucket);
-        long reachable =
-                others(slots, outgoing).stream().filter(shard::isReachable).count();
-        return reachable + slots.readQuorum() > slots.readSlotCount();
-    }
-
     /**
      * Returns true if the rebuild of a removed node's slot may end before it has the data of the given sources, because they
      * are down in other zones. Overlapping quorums need their sources to reject the reads of the old epoch.

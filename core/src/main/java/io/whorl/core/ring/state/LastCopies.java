@@ -172,10 +172,25 @@ public final class LastCopies {
             long others = slots.readers().stream()
                     .filter(node -> !move.involves(node) && isReachable.test(node))
                     .count();
-            if (others < slots.sourcesForRebuild(Integer.MAX_VALUE)) {
+            if (others < slots.sourcesForRebuild(Integer.MAX_VALUE)
+                    || !keepsLocalWrites(state, bucket, move, isReachable)) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Returns true if every majority of the old owner's zone includes another replica node that is reachable. */
+    private static boolean keepsLocalWrites(
+            ClusterState state, BucketDefinition bucket, Move move, Predicate<NodeId> isReachable) {
+        NodeId outgoing = move.outgoing().orElseThrow();
+        if (!ZoneSlots.mayHaveLocalWrites(state, outgoing)) {
+            return true;
+        }
+        ReplicaSlots slots = ZoneSlots.of(state, bucket, move.partition(), state.zoneOf(outgoing));
+        long others = slots.readers().stream()
+                .filter(node -> !node.equals(outgoing) && isReachable.test(node))
+                .count();
+        return others + slots.readQuorum() > slots.readSlotCount();
     }
 }

@@ -9,6 +9,8 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.AgreementMessage;
+import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.state.ClusterChange;
@@ -22,6 +24,7 @@ import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("background")
 class EphemeralSafeguardsTest {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration DELAY = Duration.ofMillis(300);
 
     private SimulatedCluster cluster;
     private Orchestrator platform;
@@ -204,6 +208,60 @@ class EphemeralSafeguardsTest {
             assertThat(state().removed()).isEmpty();
             platform.awaitStable();
             assertThat(state().removed()).containsExactly(lost.id());
+        });
+    }
+
+    @Test
+    void a_client_that_reaches_only_a_leaving_member_waits_for_its_successor() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config);
+            List<SimulatedHost> client = List.of(world.home().host());
+            List<SimulatedHost> staying = platform.instances().subList(1, 3);
+            cluster.network().cut(client, staying);
+            cluster.network().cut(staying, client);
+            Bucket<String, byte[]> carts = world.home()
+                    .connect(cluster)
+                    .bucket("carts", Codec.utf8(), Codec.bytes())
+                    .timeout(Duration.ofMinutes(1));
+            carts.put("key", new byte[1]);
+            cluster.network()
+                    .holdMessages(
+                            (sender, message) -> message instanceof ClusterMessage.GoodbyeAck ? DELAY.toNanos() : 0);
+
+            platform.terminate(platform.oldest(), Duration.ofMinutes(1));
+            world.spawn("network", () -> {
+                platform.awaitTerminated();
+                cluster.network().heal();
+            });
+
+            while (platform.isTerminating()) {
+                assertThat(carts.get("key")).isPresent();
+            }
+        });
+    }
+
+    @Test
+    void a_node_without_a_directory_is_not_ready_while_its_predecessor_is_closing() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config.with(NodeOptions.EPHEMERAL, false).with(NodeOptions.PERSISTENT, false));
+            SimulatedHost predecessor = platform.oldest();
+            AtomicBoolean isAdmitting = new AtomicBoolean();
+            cluster.network().holdMessages((sender, message) -> {
+                if (message instanceof AgreementMessage.Propose) {
+                    isAdmitting.set(true);
+                    return DELAY.toNanos();
+                }
+                return 0;
+            });
+            SimulatedHost successor = platform.start();
+            world.await("the admission is proposed", isAdmitting::get);
+
+            platform.terminate(predecessor, Duration.ofMinutes(1));
+            cluster.node(successor.index()).awaitReady();
+
+            assertThat(state().removed()).containsExactly(predecessor.id());
+            assertThat(RebalanceProgress.slotsToRebuild(state(), target -> true))
+                    .isZero();
         });
     }
 
