@@ -251,7 +251,7 @@ class EphemeralSafeguardsTest {
                     isAdmitting.set(true);
                     return DELAY.toNanos();
                 }
-                return 0;
+                return message instanceof ClusterMessage.GoodbyeAck ? 10 * DELAY.toNanos() : 0;
             });
             SimulatedHost successor = platform.start();
             world.await("the admission is proposed", isAdmitting::get);
