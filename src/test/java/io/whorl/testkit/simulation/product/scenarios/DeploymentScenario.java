@@ -1,6 +1,7 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.ring.NodeId;
 import io.whorl.internal.node.EmbeddedNode;
 import io.whorl.internal.platform.Platform;
 import io.whorl.testkit.simulation.Checker;
@@ -205,7 +206,16 @@ public final class DeploymentScenario implements Scenario {
 
     private void scaleDownAndUp() throws InterruptedException {
         int size = platform.instances().size();
-        platform.instances().subList(1, size).forEach(host -> platform.terminate(host, AMPLE_TIME));
+        // An instance that is cut off may not know that it was removed. To keep only that one would discard all
+        // members' disks.
+        List<NodeId> removed = cluster.registry().newestState().orElseThrow().removed();
+        SimulatedHost kept = platform.instances().stream()
+                .filter(host -> !removed.contains(host.id()))
+                .findFirst()
+                .orElseThrow();
+        platform.instances().stream()
+                .filter(host -> host != kept)
+                .forEach(host -> platform.terminate(host, AMPLE_TIME));
         platform.awaitTerminated();
         overlap();
         platform.awaitTerminated();
