@@ -154,11 +154,14 @@ final class EphemeralLeave {
     }
 
     /**
-     * Members that are merely disconnected may come back. But if another one has closed, this node has probably missed their goodbyes.
+     * Members that are merely disconnected may come back. But if another one has closed before it had handed over its slots,
+     * this node has probably missed their goodbyes.
      */
     private boolean isClusterClosing(ClusterState state) {
         boolean isDeserted = cluster.membership().now() - successorSeenAt >= RECONNECT_NANOS
-                && state.unremovedIds().stream().anyMatch(connections::hasClosed);
+                && state.unremovedIds().stream()
+                        .filter(connections::hasClosed)
+                        .anyMatch(state.ring().nodes()::contains);
         return isDeserted
                 || stayingMembers(state).isEmpty()
                 || 2 * state.voters().stream().filter(connections::hasClosed).count()

@@ -10,6 +10,7 @@ import io.whorl.api.Codec;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.AgreementMessage;
+import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.value.Callback;
@@ -262,6 +263,37 @@ class EphemeralSafeguardsTest {
             assertThat(state().removed()).containsExactly(predecessor.id());
             assertThat(RebalanceProgress.slotsToRebuild(state(), target -> true))
                     .isZero();
+        });
+    }
+
+    @Test
+    void a_closing_node_that_is_cut_off_does_not_give_up_because_another_has_completed_its_leave() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config);
+            AtomicBoolean hasHandedOver = new AtomicBoolean();
+            cluster.network().holdMessages((sender, message) -> {
+                if (message instanceof ChangeRequest request
+                        && request.change() instanceof ClusterChange.CompleteLeave) {
+                    hasHandedOver.set(true);
+                    return DELAY.toNanos();
+                }
+                return 0;
+            });
+            platform.terminate(platform.oldest(), Duration.ofHours(1));
+            world.await("the first node has handed over its data", hasHandedOver::get);
+            List<SimulatedHost> pair = platform.instances();
+            SimulatedHost closing =
+                    pair.get(state().voters().contains(pair.get(0).id()) ? 1 : 0);
+
+            cluster.network().cut(pair.subList(0, 1), pair.subList(1, 2));
+            cluster.network().cut(pair.subList(1, 2), pair.subList(0, 1));
+            platform.terminate(closing, Duration.ofHours(1));
+            world.sleep(Duration.ofSeconds(30));
+
+            assertThat(closing.isRunning()).isTrue();
+            cluster.network().heal();
+            platform.awaitTerminated();
+            assertThat(state().memberIds()).containsExactly(platform.oldest().id());
         });
     }
 
