@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.Vector;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.HdrHistogram.Recorder;
@@ -25,9 +26,12 @@ import site.ycsb.Status;
 final class YcsbBinding extends DB {
     private static final int MAX_PRINTED_FAILURES = 10;
 
+    /** The range is fixed. If several threads resize a histogram, it can encode too small a range, and decoding then fails. */
+    private static final long MAX_LATENCY_MICROS = TimeUnit.DAYS.toMicros(1);
+
     private final RecordStore store;
-    private final Recorder readMicros = new Recorder(2);
-    private final Recorder writeMicros = new Recorder(2);
+    private final Recorder readMicros = new Recorder(MAX_LATENCY_MICROS, 2);
+    private final Recorder writeMicros = new Recorder(MAX_LATENCY_MICROS, 2);
     private final AtomicLong failures = new AtomicLong();
 
     YcsbBinding(RecordStore store) {
