@@ -26,6 +26,7 @@ class InternalPackagesTest {
             List.of("lane", "flight"),
             List.of("call"),
             List.of(""),
+            List.of("damage"),
             List.of("host"),
             List.of("request"),
             List.of("feed"),

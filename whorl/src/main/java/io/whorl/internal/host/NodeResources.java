@@ -3,6 +3,7 @@ package io.whorl.internal.host;
 import io.whorl.core.config.Config;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.Transport;
+import io.whorl.internal.damage.SelfReplacement;
 import io.whorl.internal.lane.LaneGroup;
 import java.util.Objects;
 import java.util.Optional;

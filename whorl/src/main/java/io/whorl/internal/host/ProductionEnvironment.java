@@ -8,6 +8,7 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.Transport;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.NodeMemory;
+import io.whorl.internal.damage.SelfReplacement;
 import io.whorl.internal.lane.CombiningLaneGroup;
 import io.whorl.internal.lane.LaneGroup;
 import io.whorl.storage.HeapStorageEngine;

@@ -21,9 +21,12 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.admin.RollingRestart;
+import io.whorl.internal.damage.DamagedNodeStop;
+import io.whorl.internal.damage.LossConsentMonitor;
+import io.whorl.internal.damage.ReplacementMonitor;
+import io.whorl.internal.damage.SelfReplacement;
 import io.whorl.internal.host.NodeResources;
 import io.whorl.internal.host.NodeThreads;
-import io.whorl.internal.host.SelfReplacement;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.CallbackExecutor;
 import java.time.Duration;
@@ -127,7 +130,7 @@ final class NodeSupervisor {
         return ready.minimalCompletionStage();
     }
 
-    /** See {@link DamagedFileCleanup#purgeObstacle}. */
+    /** See {@link ReplacementMonitor#purgeObstacle}. */
     Optional<String> purgeObstacle() {
         return replacement.flatMap(ReplacementMonitor::purgeObstacle);
     }
@@ -275,7 +278,7 @@ final class NodeSupervisor {
         if (shutdown.reason() == null) {
             String reason = "node " + node.id() + " stops itself: " + damage.getMessage();
             shutdown.rejectRequests(new StopReason(StopReason.Kind.FAILED, reason, Optional.of(damage)));
-            new DamagedNodeStop(own, node, lane, () -> onFatalError(reason, damage)).begin();
+            new DamagedNodeStop(own, node, lane, DRAIN_TIMEOUT, () -> onFatalError(reason, damage)).begin();
         }
     }
 

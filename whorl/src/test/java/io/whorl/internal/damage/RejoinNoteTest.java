@@ -1,4 +1,4 @@
-package io.whorl.internal.host;
+package io.whorl.internal.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

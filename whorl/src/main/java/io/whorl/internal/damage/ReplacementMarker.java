@@ -1,4 +1,4 @@
-package io.whorl.internal.host;
+package io.whorl.internal.damage;
 
 import io.whorl.core.version.ByteWriter;
 import io.whorl.storage.directory.SealedFile;

@@ -1,15 +1,15 @@
-package io.whorl.internal.node;
+package io.whorl.internal.damage;
 
 import io.whorl.core.node.cluster.ReplicaSurvey;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.LossConsent;
 
 /** Reports to a storage engine with damaged files which replicas the peers can restore. Runs on the cluster lane. */
-record LossConsentMonitor(LossConsent consent, ReplicaSurvey survey, Lane lane) {
+public record LossConsentMonitor(LossConsent consent, ReplicaSurvey survey, Lane lane) {
 
     private static final long POLL_NANOS = 1_000_000_000L;
 
-    void start() {
+    public void start() {
         if (consent != LossConsent.NOT_NEEDED) {
             poll();
         }

@@ -1,4 +1,4 @@
-package io.whorl.internal.host;
+package io.whorl.internal.damage;
 
 import io.whorl.core.membership.LastCopyCheck;
 import io.whorl.core.ring.Address;

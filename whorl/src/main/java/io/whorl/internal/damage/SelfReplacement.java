@@ -1,4 +1,4 @@
-package io.whorl.internal.host;
+package io.whorl.internal.damage;
 
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
@@ -56,7 +56,7 @@ public final class SelfReplacement {
     private boolean wasNotAdmitted;
     private boolean isFormerMember;
 
-    SelfReplacement(Config config, Path directory) {
+    public SelfReplacement(Config config, Path directory) {
         DataDirectory data = new DataDirectory(directory.toAbsolutePath().normalize());
         this.config = config;
         this.directory = directory;
@@ -69,7 +69,7 @@ public final class SelfReplacement {
      *
      * @param address returns the address at which the other nodes reach this one, if any
      */
-    StorageEngine open(Supplier<Optional<Address>> address) {
+    public StorageEngine open(Supplier<Optional<Address>> address) {
         if (setAside.isMoveInterrupted()) {
             putBack();
         }
@@ -216,7 +216,7 @@ public final class SelfReplacement {
     }
 
     /** Returns the reason to stop the node, if its database has a file that cannot be repaired. */
-    public Optional<StorageException> damage() {
+    Optional<StorageException> damage() {
         return new DamageMarker(database)
                 .table()
                 .map(
@@ -227,17 +227,17 @@ public final class SelfReplacement {
     }
 
     /** Lets the next start replace the database. */
-    public void endHandOver() {
+    void endHandOver() {
         ReplacementMarker.HANDING_OVER.write(database);
     }
 
     /** Makes the next start continue to pass the writes on, because the database still works. */
-    public void suspendHandOver() {
+    void suspendHandOver() {
         ReplacementMarker.HANDING_OVER.delete(database);
     }
 
     /** Keeps the {@link RejoinNote} up to date. Returns true if there is one. Callable on any thread. */
-    public synchronized boolean note(ClusterState state, NodeId self) {
+    synchronized boolean note(ClusterState state, NodeId self) {
         if (state != notedState && !isRemovedByOwnAttempt(state, self)) {
             Optional<RejoinNote> note = RejoinNote.of(state, self);
             if (note.equals(storedNote)
@@ -258,7 +258,7 @@ public final class SelfReplacement {
     }
 
     /** Returns the databases of a cluster that were set aside, oldest first. */
-    public List<Path> damagedDatabases(ClusterId cluster) {
+    List<Path> damagedDatabases(ClusterId cluster) {
         return setAside.databases().stream()
                 .filter(damaged -> RejoinNote.read(damaged)
                         .filter(note -> note.cluster().equals(cluster))
@@ -267,18 +267,18 @@ public final class SelfReplacement {
     }
 
     /** Returns the databases that were set aside and have no data. */
-    public List<Path> emptyDatabases() {
+    List<Path> emptyDatabases() {
         return setAside.databases().stream()
                 .filter(ReplacementMarker.EMPTY::isIn)
                 .toList();
     }
 
-    public SetAsideDatabases setAside() {
+    SetAsideDatabases setAside() {
         return setAside;
     }
 
     /** Closes the engine, which nothing else may be using, and undoes a replacement that the cluster has not admitted. */
-    void close(StorageEngine engine) {
+    public void close(StorageEngine engine) {
         boolean hasFailed;
         try (engine) {
             hasFailed = rejoining.isPresent() && hasNoCluster(engine);

@@ -1,8 +1,8 @@
-package io.whorl.internal.node;
+package io.whorl.internal.damage;
 
 import io.whorl.core.node.Node;
 import io.whorl.core.spi.Lane;
-import io.whorl.internal.host.SelfReplacement;
+import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * <p>A node accepts writes until its last moment. It therefore drains, lets its peers confirm those writes, and closes the
  * protocol, before it looks for writes that no peer has.
  */
-final class DamagedNodeStop {
+public final class DamagedNodeStop {
     private static final long POLL_NANOS = 50_000_000L;
 
     private final SelfReplacement replacement;
@@ -22,16 +22,17 @@ final class DamagedNodeStop {
     private final Runnable onClosed;
     private boolean isDrained;
 
-    DamagedNodeStop(SelfReplacement replacement, Node node, Lane lane, Runnable onClosed) {
+    public DamagedNodeStop(
+            SelfReplacement replacement, Node node, Lane lane, Duration drainTimeout, Runnable onClosed) {
         this.replacement = replacement;
         this.node = node;
         this.lane = lane;
-        this.deadline = lane.nanoTime() + NodeSupervisor.DRAIN_TIMEOUT.toNanos();
+        this.deadline = lane.nanoTime() + drainTimeout.toNanos();
         this.onClosed = onClosed;
     }
 
     /** Called once the host rejects new requests. */
-    void begin() {
+    public void begin() {
         node.drain(() -> isDrained = true);
         lane.schedule(POLL_NANOS, this::poll);
     }

@@ -1,4 +1,4 @@
-package io.whorl.internal.node;
+package io.whorl.internal.damage;
 
 import io.whorl.core.node.NodeMonitor;
 import io.whorl.core.spi.Lane;

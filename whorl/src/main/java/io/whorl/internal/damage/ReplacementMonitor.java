@@ -1,4 +1,4 @@
-package io.whorl.internal.node;
+package io.whorl.internal.damage;
 
 import io.whorl.core.membership.LastCopyCheck;
 import io.whorl.core.node.Node;
@@ -9,7 +9,6 @@ import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.StorageException;
-import io.whorl.internal.host.SelfReplacement;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * The part of a {@link SelfReplacement} that needs a running node. It begins the {@link DamagedNodeStop} when the cluster
  * can replace the node and has its writes, and the {@link DamagedFileCleanup} afterwards. Runs on the cluster lane.
  */
-final class ReplacementMonitor {
+public final class ReplacementMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(ReplacementMonitor.class);
     private static final long POLL_NANOS = 1_000_000_000L;
 
@@ -41,7 +40,7 @@ final class ReplacementMonitor {
     private int pollsForPeers;
     private volatile boolean started;
 
-    ReplacementMonitor(
+    public ReplacementMonitor(
             SelfReplacement replacement, Node node, LossConsent consent, Lane lane, Consumer<StorageException> stop) {
 
         this.replacement = replacement;
@@ -54,7 +53,7 @@ final class ReplacementMonitor {
     }
 
     /** Called once the node is a member. */
-    void start() {
+    public void start() {
         started = true;
         cleanup.start();
         noteState();
@@ -62,7 +61,7 @@ final class ReplacementMonitor {
     }
 
     /** Records the changes of the cluster since the last poll. Callable on any thread. */
-    void onStopping(boolean isClosedByApplication) {
+    public void onStopping(boolean isClosedByApplication) {
         cleanup.stop();
         noteState();
         if (started && isClosedByApplication) {
@@ -71,7 +70,7 @@ final class ReplacementMonitor {
     }
 
     /** See {@link DamagedFileCleanup#purgeObstacle}. */
-    Optional<String> purgeObstacle() {
+    public Optional<String> purgeObstacle() {
         return cleanup.purgeObstacle();
     }
 

@@ -1,9 +1,8 @@
-package io.whorl.internal.node;
+package io.whorl.internal.damage;
 
 import io.whorl.core.node.Node;
 import io.whorl.core.node.RebuildSpaceCheck;
 import io.whorl.core.spi.Lane;
-import io.whorl.internal.host.SelfReplacement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
