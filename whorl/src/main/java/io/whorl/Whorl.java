@@ -126,10 +126,13 @@ public interface Whorl extends BucketOperations, NodeOperations, AutoCloseable {
     CompletionStage<StopReason> stopped();
 
     /**
-     * Stops the node. It rejects new requests, gives requests in flight up to 10 seconds to complete, syncs its
+     * Stops the node. It rejects new calls, gives running calls up to 10 seconds to complete, syncs its
      * storage, and releases every thread, port and file. The node remains a member of its cluster and is expected to
      * return. A node without a data directory cannot return, so it hands over its vote, and the next node that joins takes
      * its place. Repeated calls wait for the first call to finish, and have no other effect.
+     *
+     * <p>A running call, such as a transaction, may send further requests in that time. Calls that page through a bucket fail at
+     * their next page, and calls that wait for something else, such as a lock, stop waiting.
      *
      * <p>An {@linkplain WhorlBuilder#ephemeral ephemeral} node first hands over its vote and its data, and leaves the cluster.
      * It serves requests meanwhile. It gives up after {@link WhorlBuilder#leaveTimeout}, or as soon as no member stays. Whether
@@ -141,10 +144,15 @@ public interface Whorl extends BucketOperations, NodeOperations, AutoCloseable {
     void close();
 
     /**
-     * Like {@link #close()}, with a different time limit for requests in flight. An ephemeral node also uses it in place of
+     * Like {@link #close()}, with a different time limit for running calls. An ephemeral node also uses it in place of
      * {@link WhorlBuilder#leaveTimeout}.
      *
-     * @param drain how long requests in flight may take. If it is zero, they fail immediately with an unknown outcome
+     * <p>This method can take longer than {@code drain}. The node also waits up to 5 seconds each for the release of its locks
+     * and for its consumers to leave their groups, up to a second each for other nodes and for clients, and up to 10 seconds for
+     * callbacks that are running on its own executor.
+     *
+     * @param drain how long running calls may take. If it is zero, the node does not wait for them, and they may fail with an
+     *     unknown outcome
      * @throws IllegalArgumentException if {@code drain} is negative
      * @throws IllegalStateException if called on one of the node's internal threads
      */

@@ -33,8 +33,8 @@ public interface WhorlClient extends BucketOperations, AutoCloseable {
     NodeOperations node(String nodeId);
 
     /**
-     * Closes the connections, after giving requests in flight up to 10 seconds to complete, and locks and consumers a few
-     * seconds to give up their leases. Repeated calls have no effect.
+     * Closes the connections, after giving running calls up to 10 seconds to complete, as {@link Whorl#close()} does, and
+     * locks and consumers a few seconds to give up their leases. Repeated calls have no effect.
      */
     @Override
     void close();

@@ -16,6 +16,7 @@ import io.whorl.internal.scan.ScanHandle;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 
 /**
@@ -26,20 +27,34 @@ import java.util.function.Supplier;
 public final class ClearOp implements PreparedOp<Void> {
     private final BucketView<?, ?> view;
     private final ScanHandle<?, ScannedKey, ?> scan;
+    private final boolean delaysClose;
     private boolean mayHaveDeleted;
 
-    private ClearOp(BucketView<?, ?> view, ScanHandle<?, ScannedKey, ?> scan) {
+    /** Starts the further steps of an asynchronous call, on the current thread. */
+    private Executor steps = Runnable::run;
+
+    private ClearOp(BucketView<?, ?> view, ScanHandle<?, ScannedKey, ?> scan, boolean delaysClose) {
         this.view = view;
         this.scan = scan;
+        this.delaysClose = delaysClose;
     }
 
     /** Returns the operation. Each page counts as a get in the request metrics, and each key as a delete. */
     public static Op<Void> of(BucketView<?, ?> view, Supplier<ScanHandle<?, ScannedKey, ?>> scan) {
-        return Op.uncounted(() -> new ClearOp(view, scan.get()));
+        return Op.uncounted(() -> new ClearOp(view, scan.get(), false));
+    }
+
+    /** Like {@link #of}, for the elements of one set. A closing node lets this operation finish. */
+    public static Op<Void> ofSet(BucketView<?, ?> view, Supplier<ScanHandle<?, ScannedKey, ?>> scan) {
+        return Op.uncounted(() -> new ClearOp(view, scan.get(), true));
     }
 
     @Override
     public Void await() {
+        return delaysClose ? view.requests().asOneCall(this::awaitPages) : awaitPages();
+    }
+
+    private Void awaitPages() {
         try {
             Optional<ScanHandle<?, ScannedKey, ?>> rest = Optional.of(scan);
             while (rest.isPresent()) {
@@ -56,13 +71,20 @@ public final class ClearOp implements PreparedOp<Void> {
 
     @Override
     public void start(OpCompletion<Void> completion) {
-        clearFrom(scan.rawKeyPage().start(), completion);
+        if (delaysClose) {
+            view.requests().startAsOneCall(completion, call -> {
+                steps = call::continueWith;
+                clearFrom(scan.rawKeyPage().start(), call);
+            });
+        } else {
+            clearFrom(scan.rawKeyPage().start(), completion);
+        }
     }
 
     private void clearFrom(CompletableFuture<RawPage<ScannedKey>> nextPage, OpCompletion<Void> completion) {
         nextPage.whenComplete((page, thrown) -> {
             if (thrown == null) {
-                deletePage(page, completion);
+                steps.execute(() -> deletePage(page, completion));
             } else {
                 completion.fail(thrown instanceof WhorlException e ? failure(e) : thrown);
             }
@@ -75,7 +97,7 @@ public final class ClearOp implements PreparedOp<Void> {
             @Override
             public void complete(Optional<ScanHandle<?, ScannedKey, ?>> rest) {
                 rest.ifPresentOrElse(
-                        next -> clearFrom(next.rawKeyPage().startAsContinuation(), completion),
+                        next -> steps.execute(() -> clearFrom(next.rawKeyPage().startAsContinuation(), completion)),
                         () -> completion.complete(null));
             }
 

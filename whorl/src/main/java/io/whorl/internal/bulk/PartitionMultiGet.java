@@ -18,6 +18,8 @@ import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;
+import io.whorl.internal.request.RequestDispatcher;
+import io.whorl.internal.request.RunningCall;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +36,7 @@ final class PartitionMultiGet<K, V> implements PreparedOp<Map<K, V>> {
     private static final ReadResult ABSENT = new ReadResult(List.of(), DotSet.empty());
 
     private final KeyList<K> list;
+    private final RequestDispatcher requests;
     private final Platform platform;
     private final long deadline;
     private final boolean strict;
@@ -52,7 +55,8 @@ final class PartitionMultiGet<K, V> implements PreparedOp<Map<K, V>> {
             BiFunction<KeyList<K>, Long, PreparedOp<Map<K, V>>> readEach,
             BiFunction<KeyList<K>, IntFunction<Object>, Map<K, V>> values) {
         this.list = list;
-        this.platform = view.requests().platform();
+        this.requests = view.requests();
+        this.platform = requests.platform();
         this.deadline = platform.nanoTime() + timeoutNanos;
         this.strict = view.reading()
                         .quorums()
@@ -92,23 +96,30 @@ final class PartitionMultiGet<K, V> implements PreparedOp<Map<K, V>> {
 
     @Override
     public Map<K, V> await() {
-        scan.await();
-        return needsSingleReads() ? singleReads().await() : result();
+        return requests.asOneCall(() -> {
+            scan.await();
+            return needsSingleReads() ? singleReads().await() : result();
+        });
     }
 
     @Override
     public void start(OpCompletion<Map<K, V>> completion) {
+        requests.startAsOneCall(completion, this::startSteps);
+    }
+
+    private void startSteps(RunningCall<Map<K, V>> call) {
         scan.start(
                 () -> needsSingleReads() ? Optional.<Map<K, V>>empty() : Optional.of(result()), new OpCompletion<>() {
                     @Override
                     public void complete(Optional<Map<K, V>> result) {
                         result.ifPresentOrElse(
-                                completion::complete, () -> singleReads().start(completion));
+                                call::complete,
+                                () -> call.continueWith(() -> singleReads().start(call)));
                     }
 
                     @Override
                     public void fail(Throwable thrown) {
-                        completion.fail(thrown);
+                        call.fail(thrown);
                     }
                 });
     }

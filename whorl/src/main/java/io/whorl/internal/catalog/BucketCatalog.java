@@ -183,7 +183,7 @@ public final class BucketCatalog {
         requireName(name);
         long deadline = platform.nanoTime() + requestTimeout.toNanos();
         awaitState(name, deadline);
-        new BucketDefiner(requests, changes, name, options, deadline).run();
+        requests.runAsOneCall(new BucketDefiner(requests, changes, name, options, deadline)::run);
     }
 
     public SortedMap<String, BucketOptions> all() {
@@ -235,6 +235,10 @@ public final class BucketCatalog {
      * that bucket, and returns it.
      */
     private BucketDefinition createIfAbsent(String name, BucketOptions options, long deadline) {
+        return requests.asOneCall(() -> proposeOrFind(name, options, deadline));
+    }
+
+    private BucketDefinition proposeOrFind(String name, BucketOptions options, long deadline) {
         try {
             return propose(name, options, deadline);
         } catch (BucketMismatchException e) {

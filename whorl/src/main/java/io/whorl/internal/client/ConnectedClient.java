@@ -53,6 +53,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -247,6 +248,13 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, Dispatche
         return closed.get();
     }
 
+    private <H> H openHandle(String bucket, String description, Supplier<H> open) {
+        return requests.asOneCall(() -> {
+            refreshBeforeOpening(bucket, description);
+            return open.get();
+        });
+    }
+
     /**
      * Updates the cluster state, so that a new handle is not based on a stale one. The voters may be in other zones, so a
      * client with a zone asks them only if a member of its zone does not know the bucket. Its handle is then as current as
@@ -271,14 +279,12 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, Dispatche
 
     @Override
     public <K, V> Bucket<K, V> bucket(String name, Codec<K> keys, Codec<V> values) {
-        refreshBeforeOpening(name, "opening a bucket");
-        return buckets.open(name, keys, values);
+        return openHandle(name, "opening a bucket", () -> buckets.open(name, keys, values));
     }
 
     @Override
     public <K> Counters<K> counters(String name, Codec<K> keys) {
-        refreshBeforeOpening(name, "opening counters");
-        return buckets.counters(name, keys);
+        return openHandle(name, "opening counters", () -> buckets.counters(name, keys));
     }
 
     @Override
@@ -288,14 +294,12 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, Dispatche
 
     @Override
     public <K, V> Registers<K, V> registers(String name, Codec<K> keys, Codec<V> values) {
-        refreshBeforeOpening(name, "opening registers");
-        return buckets.registers(name, keys, values);
+        return openHandle(name, "opening registers", () -> buckets.registers(name, keys, values));
     }
 
     @Override
     public Locks locks(String name) {
-        refreshBeforeOpening(name, "opening locks");
-        return buckets.locks(name);
+        return openHandle(name, "opening locks", () -> buckets.locks(name));
     }
 
     @Override
@@ -392,6 +396,7 @@ public final class ConnectedClient implements WhorlClient, OnPlatform, Dispatche
             return;
         }
         inFlight.awaitEmpty(drainNanos);
+        inFlight.endDrain();
         localLocks.releaseAllAndWait(requests);
         requests.abandonScheduled();
         transport.close();

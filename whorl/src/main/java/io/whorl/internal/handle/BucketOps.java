@@ -163,6 +163,7 @@ final class BucketOps<K, V> {
             Objects.requireNonNull(function, "function");
             byte[] bytes = encode(key);
             return new GetOrElseOp<>(
+                    view.requests(),
                     view.readOp("computeIfAbsent", new ReadRequest(bytes), resolve),
                     new UpdateLoop<>(view.requests(), new AbsentKeyUpdate<>(view, bytes, () -> function.apply(key))));
         });
@@ -191,11 +192,6 @@ final class BucketOps<K, V> {
 
     Op<Void> clear() {
         return ClearOp.of(view, () -> BucketScanSource.scan(view));
-    }
-
-    /** Deletes the keys with this prefix. */
-    Op<Void> clear(K keyPrefix) {
-        return ClearOp.of(view, () -> BucketScanSource.scan(view).prefix(keyPrefix));
     }
 
     Op<KeyReport> explain(K key) {

@@ -6,6 +6,7 @@ import io.whorl.core.message.value.Mutation;
 import io.whorl.core.node.request.KeyRequest.ReadRequest;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bulk.BulkOps;
+import io.whorl.internal.bulk.ClearOp;
 import io.whorl.internal.request.Op;
 import io.whorl.internal.request.PreparedOp;
 import io.whorl.internal.scan.BucketScanSource;
@@ -45,7 +46,8 @@ final class SetOps<K, E> {
     }
 
     Op<Void> clear(K key) {
-        return new BucketOps<>(view).clear(wholeSet(key));
+        CompositeKey<K, E> prefix = wholeSet(key);
+        return ClearOp.ofSet(view, () -> BucketScanSource.scan(view).prefix(prefix));
     }
 
     Op<Boolean> contains(K key, E element) {

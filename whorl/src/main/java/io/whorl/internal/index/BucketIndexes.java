@@ -36,8 +36,8 @@ public record BucketIndexes<K, V>(BucketView<K, V> view) {
         ClusterState known = view.requests().node().state().orElseThrow(view.requests()::closedException);
         IndexDefinition index = known.bucket(view.definition().number())
                 .flatMap(bucket -> bucket.index(field))
-                .or(() -> newest().index(field))
-                .orElseGet(() -> create(field));
+                .orElseGet(() ->
+                        view.requests().asOneCall(() -> newest().index(field).orElseGet(() -> create(field))));
         return new IndexHandle<>(field, IndexQuery.all(view, known.ring().partitions(), index));
     }
 
@@ -65,6 +65,10 @@ public record BucketIndexes<K, V>(BucketView<K, V> view) {
 
     /** Drops the index on a field. Returns false if there is none. */
     public boolean drop(IndexField<?> field) {
+        return view.requests().asOneCall(() -> findAndDrop(field));
+    }
+
+    private boolean findAndDrop(IndexField<?> field) {
         Optional<IndexDefinition> index = newest().index(Objects.requireNonNull(field, "field"));
         if (index.isPresent()) {
             long nanos = view.writeNanos();

@@ -101,7 +101,7 @@ public final class JobLock {
         requests.requireMayBlock();
         requests.enter();
         try {
-            return take(atMost, atLeast, true);
+            return requests.continueCall(() -> take(atMost, atLeast, true));
         } catch (Throwable e) {
             unregister();
             claim.withdraw();
@@ -137,7 +137,7 @@ public final class JobLock {
                 .filter(state -> state.epoch() >= ops.bucket().number()
                         && state.bucket(ops.bucket().number()).isEmpty())
                 .isPresent();
-        if (!isBucketGone && take(atMost, atLeast, false)) {
+        if (!isBucketGone && requests.asOneCall(() -> take(atMost, atLeast, false))) {
             return true;
         }
         if (!isReleasing) {

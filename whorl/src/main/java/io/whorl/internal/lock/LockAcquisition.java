@@ -178,13 +178,10 @@ final class LockAcquisition {
      * the lock.
      */
     private AcquisitionPhase attemptUnlessClosing(AcquisitionPhase previous, boolean isFirstLocally) {
-        requests.enter();
-        try {
+        return requests.asOneCall(() -> {
             queue.refresh(isFirstLocally);
             return attempt(previous);
-        } finally {
-            requests.leave();
-        }
+        });
     }
 
     private AcquisitionPhase attempt(AcquisitionPhase previous) {

@@ -54,7 +54,7 @@ public final class LocksHandle implements Locks {
 
     @Override
     public boolean forceRelease(String key) {
-        return onLock(key, new LockRevocation(ops, locks, key)::run);
+        return onLock(key, () -> ops.requests().asOneCall(new LockRevocation(ops, locks, key)::run));
     }
 
     /**

@@ -6,6 +6,7 @@ import io.whorl.api.ClusterPlan;
 import io.whorl.internal.admin.ChangePlanner;
 import io.whorl.internal.admin.ClusterAdmin;
 import io.whorl.internal.call.NodeCall;
+import io.whorl.internal.request.DispatcherOwner;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -13,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Implements the methods of {@code Whorl} that change the cluster or plan such changes, by delegation. */
-abstract class ClusterOperationsDelegate implements Whorl, NodeCall.DecommissionStarter {
+abstract class ClusterOperationsDelegate implements Whorl, DispatcherOwner, NodeCall.DecommissionStarter {
 
     /** Returns the component that makes cluster changes. */
     abstract ClusterAdmin admin();
@@ -46,12 +47,12 @@ abstract class ClusterOperationsDelegate implements Whorl, NodeCall.Decommission
 
     @Override
     public void remove(String nodeId) {
-        admin().remove(nodeId);
+        requests().runAsOneCall(() -> admin().remove(nodeId));
     }
 
     @Override
     public void replace(String nodeId) {
-        admin().replace(nodeId);
+        requests().runAsOneCall(() -> admin().replace(nodeId));
     }
 
     @Override
@@ -61,71 +62,71 @@ abstract class ClusterOperationsDelegate implements Whorl, NodeCall.Decommission
 
     @Override
     public void removeZone(String zone) {
-        admin().removeZone(zone);
+        requests().runAsOneCall(() -> admin().removeZone(zone));
     }
 
     @Override
     public void rebalance() {
-        admin().rebalance();
+        requests().runAsOneCall(() -> admin().rebalance());
     }
 
     @Override
     public ClusterPlan planRemoveZone(String zone) {
-        return planner().removeZone(zone);
+        return requests().asOneCall(() -> planner().removeZone(zone));
     }
 
     @Override
     public ClusterPlan planRebalance() {
-        return planner().rebalance();
+        return requests().asOneCall(() -> planner().rebalance());
     }
 
     @Override
     public void limitMoveBandwidth(OptionalLong bytesPerSecond) {
-        admin().limitMoveBandwidth(bytesPerSecond);
+        requests().runAsOneCall(() -> admin().limitMoveBandwidth(bytesPerSecond));
     }
 
     @Override
     public void changeBucket(String name, BucketOptions options) {
-        admin().changeBucket(name, options);
+        requests().runAsOneCall(() -> admin().changeBucket(name, options));
     }
 
     @Override
     public void dropBucket(String name) {
-        admin().dropBucket(name);
+        requests().runAsOneCall(() -> admin().dropBucket(name));
     }
 
     @Override
     public void recoverFrom(Set<String> survivors) {
-        admin().recoverFrom(survivors);
+        requests().runAsOneCall(() -> admin().recoverFrom(survivors));
     }
 
     @Override
     public ClusterPlan planJoin(String zone, int weight) {
-        return planner().join(zone, weight);
+        return requests().asOneCall(() -> planner().join(zone, weight));
     }
 
     @Override
     public ClusterPlan planLeave() {
-        return planner().leave();
+        return requests().asOneCall(() -> planner().leave());
     }
 
     @Override
     public ClusterPlan planRemove(String nodeId) {
-        return planner().remove(nodeId);
+        return requests().asOneCall(() -> planner().remove(nodeId));
     }
 
     @Override
     public ClusterPlan planReplace(String nodeId) {
-        return planner().replace(nodeId);
+        return requests().asOneCall(() -> planner().replace(nodeId));
     }
 
     @Override
     public ClusterPlan planReweigh(int weight) {
-        return planner().reweigh(weight);
+        return requests().asOneCall(() -> planner().reweigh(weight));
     }
 
     @Override
     public ClusterPlan planBucket(String name, BucketOptions options) {
-        return planner().bucket(name, options);
+        return requests().asOneCall(() -> planner().bucket(name, options));
     }
 }

@@ -316,7 +316,7 @@ public final class EmbeddedNode extends ClusterOperationsDelegate
 
     @Override
     public int acceptLoss(String bucket, OptionalInt partition) {
-        return admin.acceptLoss(bucket, partition);
+        return requests.asOneCall(() -> admin.acceptLoss(bucket, partition));
     }
 
     @Override

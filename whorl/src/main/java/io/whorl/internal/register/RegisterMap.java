@@ -85,6 +85,11 @@ final class RegisterMap<K, V> extends AbstractMap<K, V> implements ConcurrentMap
     }
 
     @Override
+    public void putAll(Map<? extends K, ? extends V> entries) {
+        ops.requests().runAsOneCall(() -> super.putAll(entries));
+    }
+
+    @Override
     public V putIfAbsent(K key, V value) {
         Change<V> change = ops.putIfAbsent(key, value).await();
         return change.applied() ? null : change.current().orElseThrow().value();

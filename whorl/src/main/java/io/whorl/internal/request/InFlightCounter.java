@@ -1,18 +1,26 @@
 package io.whorl.internal.request;
 
 import io.whorl.internal.platform.Platform;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
-/** Counts the requests in flight, and rejects new ones once it is closed. */
+/**
+ * Counts the calls and requests in flight, and rejects new ones once it is closed. Until the {@linkplain #endDrain drain ends}, it
+ * still admits those of a thread that is running an admitted call.
+ */
 public final class InFlightCounter {
     private final Platform platform;
     private final AtomicLong count = new AtomicLong();
+    private final Set<Thread> threadsInCall;
     private volatile boolean closed;
+    private volatile boolean drainEnded;
     private volatile Thread waiter;
     private volatile Runnable whenEmpty;
 
     public InFlightCounter(Platform platform) {
         this.platform = platform;
+        this.threadsInCall = platform.newConcurrentSet();
     }
 
     /**
@@ -20,7 +28,7 @@ public final class InFlightCounter {
      */
     boolean enter() {
         count.incrementAndGet();
-        if (closed) {
+        if (isClosed()) {
             leave();
             return false;
         }
@@ -30,6 +38,18 @@ public final class InFlightCounter {
     /** Admits a request of a call that is already in flight, even if the counter has been closed since. */
     void enterWithin() {
         count.incrementAndGet();
+    }
+
+    /** Runs a step of a call that is in flight, and admits the requests that the calling thread makes in that step. */
+    <R> R continueCall(Supplier<R> step) {
+        boolean isOutermost = threadsInCall.add(Thread.currentThread());
+        try {
+            return step.get();
+        } finally {
+            if (isOutermost) {
+                threadsInCall.remove(Thread.currentThread());
+            }
+        }
     }
 
     /** Records that an admitted request has completed. */
@@ -67,8 +87,18 @@ public final class InFlightCounter {
         closed = true;
     }
 
+    /** Makes a closed counter reject the threads that are still running calls too. */
+    public void endDrain() {
+        drainEnded = true;
+    }
+
+    boolean hasDrainEnded() {
+        return drainEnded;
+    }
+
+    /** Returns true if the counter rejects the calling thread. */
     boolean isClosed() {
-        return closed;
+        return closed && (drainEnded || !threadsInCall.contains(Thread.currentThread()));
     }
 
     /**

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -148,9 +149,14 @@ public final class RequestDispatcher {
         crashed = true;
     }
 
-    /** Returns true if the node has stopped accepting requests. */
+    /** Returns true if the node has stopped accepting requests from the calling thread. */
     public boolean isClosed() {
         return inFlight.isClosed();
+    }
+
+    /** Returns true if the node is closing, and has stopped waiting for the running calls. */
+    boolean hasDrainEnded() {
+        return inFlight.hasDrainEnded();
     }
 
     /** Returns the exception for a call that arrives after the node has stopped accepting requests. */
@@ -182,8 +188,50 @@ public final class RequestDispatcher {
     }
 
     /**
-     * Admits a call that consists of several requests. Until the call {@linkplain #leave leaves}, its requests are
-     * admitted even if the node has begun to close.
+     * Runs a blocking call that consists of several requests. A node that begins to close meanwhile waits for the call, and
+     * admits all requests of its thread, including those of the application's functions. If the node is closing already, the
+     * call's first request is rejected.
+     */
+    public <R> R asOneCall(Supplier<R> call) {
+        StackProbe.requireRoomForRequest();
+        if (!inFlight.enter()) {
+            return call.get();
+        }
+        try {
+            return inFlight.continueCall(call);
+        } finally {
+            inFlight.leave();
+        }
+    }
+
+    /** Like {@link #asOneCall}, for a call without a result. */
+    public void runAsOneCall(Runnable call) {
+        asOneCall(() -> {
+            call.run();
+            return null;
+        });
+    }
+
+    /** Like {@link #asOneCall}, for one step of an asynchronous call that is already {@linkplain #enter admitted}. */
+    public <R> R continueCall(Supplier<R> step) {
+        return inFlight.continueCall(step);
+    }
+
+    /** The asynchronous form of {@link #asOneCall}. The first step either throws, or sees to it that the call is completed. */
+    public <R> void startAsOneCall(OpCompletion<R> completion, Consumer<RunningCall<R>> firstStep) {
+        StackProbe.requireRoomForRequest();
+        RunningCall<R> call = new RunningCall<>(inFlight, completion);
+        try {
+            firstStep.accept(call);
+        } catch (Throwable e) {
+            call.leave();
+            throw e;
+        }
+    }
+
+    /**
+     * Admits a call. A closing node waits until the call {@linkplain #leave leaves}, and admits what it sends with
+     * {@link #awaitWithin} or {@link #sendDirect}.
      *
      * @throws WhorlException if the node has stopped accepting calls
      * @throws StackOverflowError if the caller's stack is too full for a request; nothing has changed

@@ -85,7 +85,7 @@ public final class ReservationRenewer {
     }
 
     private void renew() {
-        if (closed || requests.isClosed()) {
+        if (closed || requests.hasDrainEnded()) {
             return;
         }
         if (platform.nanoTime() - renewUntil < 0) {
@@ -96,7 +96,7 @@ public final class ReservationRenewer {
 
     /** Ignores failures: a lost renewal costs an attempt at most, and a lost release the rest of the lease. */
     private void send(Map<RegisterAddress, BucketDefinition> registers, GetPurpose purpose) {
-        if (requests.isClosed()) {
+        if (requests.hasDrainEnded()) {
             return;
         }
         registers.forEach((register, bucket) -> requests.node()

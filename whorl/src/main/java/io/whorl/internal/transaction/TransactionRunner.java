@@ -44,6 +44,11 @@ public final class TransactionRunner {
         long timeoutNanos = RegistersHandle.timeoutNanos(Objects.requireNonNull(timeout, "timeout"));
         Objects.requireNonNull(body, "body");
         dispatcher.requireMayBlock();
+        return dispatcher.asOneCall(() -> runAndRecord(dispatcher, timeoutNanos, body));
+    }
+
+    private static <R> R runAndRecord(
+            RequestDispatcher dispatcher, long timeoutNanos, Function<? super Transaction, ? extends R> body) {
         if (dispatcher.isClosed()) {
             throw dispatcher.closedException();
         }

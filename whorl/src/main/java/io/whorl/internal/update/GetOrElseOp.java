@@ -5,15 +5,22 @@ import io.whorl.api.RequestInterruptedException;
 import io.whorl.internal.request.ApplicationGuard;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;
+import io.whorl.internal.request.RequestDispatcher;
+import io.whorl.internal.request.RunningCall;
 import java.util.Optional;
 
 /**
  * Reads a key, and runs a second operation only if the key is absent. {@code computeIfAbsent} starts this way, so that
  * the callers that find a value do not wait for each other in the key's update queue.
  */
-public record GetOrElseOp<V>(PreparedOp<Optional<V>> get, PreparedOp<V> ifAbsent) implements PreparedOp<V> {
+public record GetOrElseOp<V>(RequestDispatcher requests, PreparedOp<Optional<V>> get, PreparedOp<V> ifAbsent)
+        implements PreparedOp<V> {
     @Override
     public V await() {
+        return requests.asOneCall(this::awaitSteps);
+    }
+
+    private V awaitSteps() {
         Optional<V> value;
         try {
             value = get.await();
@@ -27,19 +34,23 @@ public record GetOrElseOp<V>(PreparedOp<Optional<V>> get, PreparedOp<V> ifAbsent
 
     @Override
     public void start(OpCompletion<V> completion) {
+        requests.startAsOneCall(completion, this::startSteps);
+    }
+
+    private void startSteps(RunningCall<V> call) {
         get.start(new OpCompletion<>() {
             @Override
             public void complete(Optional<V> value) {
                 if (value.isPresent()) {
-                    completion.complete(value.get());
+                    call.complete(value.get());
                     return;
                 }
-                ApplicationGuard.run(() -> ifAbsent.start(completion), completion::fail);
+                ApplicationGuard.run(() -> call.continueWith(() -> ifAbsent.start(call)), call::fail);
             }
 
             @Override
             public void fail(Throwable thrown) {
-                completion.fail(thrown);
+                call.fail(thrown);
             }
         });
     }

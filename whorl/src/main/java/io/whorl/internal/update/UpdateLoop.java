@@ -31,7 +31,7 @@ public record UpdateLoop<R>(RequestDispatcher requests, KeyUpdate<R> update) imp
         requests.requireMayBlock();
         requests.enter();
         try {
-            return awaitTurnAndRun();
+            return requests.continueCall(this::awaitTurnAndRun);
         } finally {
             requests.leave();
         }
@@ -109,7 +109,7 @@ public record UpdateLoop<R>(RequestDispatcher requests, KeyUpdate<R> update) imp
 
         /** Takes the next step. Any exception, including one from the application's function, fails the update. */
         private void take(Supplier<UpdateStep<R>> next) {
-            ApplicationGuard.run(() -> perform(next.get()), this::fail);
+            ApplicationGuard.run(() -> perform(requests.continueCall(next)), this::fail);
         }
 
         private void perform(UpdateStep<R> step) {
