@@ -8,7 +8,7 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.WhorlException;
 import io.whorl.storage.ClosedDirectory;
-import io.whorl.storage.directory.DamageMarker;
+import io.whorl.storage.damage.DamageMarker;
 import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

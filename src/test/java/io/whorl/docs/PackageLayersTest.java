@@ -11,10 +11,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the subpackages of the transport and of the simulator import each other in the direction that their {@code
+ * Checks that the subpackages of the storage, the transport and the simulator import each other in the direction that their {@code
  * package-info.java} describes. Core's {@code ArchitectureTest} does the same for core.
  */
 class PackageLayersTest {
+    @Test
+    void the_packages_of_the_storage_import_only_lower_layers() throws IOException {
+        List<List<String>> layers = List.of(List.of("directory", "cache"), List.of("files"), List.of("damage"));
+
+        assertThat(violations("storage", "io.whorl.storage", layers)).isEmpty();
+    }
+
     @Test
     void the_packages_of_the_transport_import_only_lower_layers() throws IOException {
         List<List<String>> layers =

@@ -5,6 +5,7 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.store.StoredSize;
 import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.storage.directory.FreeSpaceGuard;
 import java.util.List;
 import org.rocksdb.RocksDBException;
 

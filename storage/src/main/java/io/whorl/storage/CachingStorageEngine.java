@@ -12,6 +12,7 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.storage.cache.CacheSegment;
 import io.whorl.storage.cache.RecordCache;
+import io.whorl.storage.damage.LossFence;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -2,7 +2,9 @@ package io.whorl.storage;
 
 import io.whorl.core.spi.StorageException;
 import io.whorl.storage.PurgeSchedule.PurgeDelay;
+import io.whorl.storage.damage.OfflineWork;
 import io.whorl.storage.directory.DirectoryLossSignal;
+import io.whorl.storage.directory.FreeSpaceGuard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -12,11 +14,6 @@ import org.rocksdb.RocksDBException;
 
 /** Runs the threads that compact a database, and reopens the database for a repair without them. */
 final class DatabaseUpkeep implements AutoCloseable {
-    /** Work that needs the database for itself. */
-    interface OfflineWork {
-        void run() throws IOException, RocksDBException;
-    }
-
     private final Path directory;
     private final RocksHandles rocks;
     private final FreeSpaceGuard freeSpace;

@@ -7,6 +7,7 @@ import io.whorl.storage.directory.DirectoryLock;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import io.whorl.storage.directory.DirectoryWatcher;
 import io.whorl.storage.directory.DurableMarker;
+import io.whorl.storage.directory.FreeSpaceGuard;
 import io.whorl.storage.directory.NativePath;
 import io.whorl.storage.directory.OpenMarker;
 import io.whorl.storage.directory.SyncedFiles;

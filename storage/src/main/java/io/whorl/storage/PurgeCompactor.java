@@ -9,6 +9,8 @@ import io.whorl.storage.WithheldSpace.VolumeUsage;
 import io.whorl.storage.directory.BackgroundCheck;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLossSignal;
+import io.whorl.storage.directory.FreeSpaceGuard;
+import io.whorl.storage.directory.TimeMarker;
 import io.whorl.storage.files.TableCompatibility;
 import java.io.File;
 import java.nio.file.Path;

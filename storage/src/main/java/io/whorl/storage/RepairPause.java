@@ -2,6 +2,8 @@ package io.whorl.storage;
 
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
+import io.whorl.storage.damage.DamagedTables;
+import io.whorl.storage.damage.OfflineWork;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.BooleanSupplier;
@@ -56,7 +58,7 @@ final class RepairPause {
     }
 
     /** Does the work and reopens the database while all other calls wait. Returns false if the engine stays in use. */
-    boolean runOffline(BooleanSupplier hasNoCursors, BooleanSupplier isClosing, DatabaseUpkeep.OfflineWork work)
+    boolean runOffline(BooleanSupplier hasNoCursors, BooleanSupplier isClosing, OfflineWork work)
             throws IOException, RocksDBException {
         if (!database.watcher().checkIntact() || !suspendCalls(hasNoCursors, isClosing)) {
             return false;

@@ -2,12 +2,15 @@ package io.whorl.storage;
 
 import io.whorl.core.spi.Space;
 import io.whorl.storage.RocksMemory.RocksMemoryLease;
-import io.whorl.storage.directory.DamageMarker;
+import io.whorl.storage.damage.DamageMarker;
+import io.whorl.storage.damage.ManifestSeal;
+import io.whorl.storage.damage.RecoveryRehearsal;
+import io.whorl.storage.damage.RepairableDatabase;
+import io.whorl.storage.damage.StartupScrub;
 import io.whorl.storage.directory.DiskBudget;
-import io.whorl.storage.files.ManifestSeal;
+import io.whorl.storage.files.RocksNames;
 import io.whorl.storage.files.TableCompatibility;
 import io.whorl.storage.files.WalCompatibility;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -16,7 +19,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Properties;
 import org.rocksdb.BloomFilter;
@@ -34,7 +36,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Configures and opens a RocksDB database, and owns all of its native objects. */
-final class RocksHandles implements AutoCloseable {
+final class RocksHandles implements RepairableDatabase {
     private static final Logger LOG = LoggerFactory.getLogger(RocksHandles.class);
     private static final Space[] SPACES = Space.values();
     private static final int BLOOM_BITS_PER_KEY = 10;
@@ -110,8 +112,8 @@ final class RocksHandles implements AutoCloseable {
         return handles;
     }
 
-    /** Opens a clone of this database's files, and empties one of its spaces. Only that space is compacted. */
-    RocksHandles openClone(Path files, Space emptied) throws RocksDBException {
+    @Override
+    public RocksHandles openClone(Path files, Space emptied) throws RocksDBException {
         RocksHandles clone = new RocksHandles(files, options, memory, filtersLastLevel);
         clone.sequenceAtClose = db.getLatestSequenceNumber();
         clone.openOrClose(false, Optional.of(emptied));
@@ -129,15 +131,16 @@ final class RocksHandles implements AutoCloseable {
         }
     }
 
-    /** The first half of {@link #reopen}. */
-    void closeUntilReopened() {
+    @Override
+    public void closeUntilReopened() {
         if (isOpen()) {
             sequenceAtClose = db.getLatestSequenceNumber();
             close();
         }
     }
 
-    boolean isOpen() {
+    @Override
+    public boolean isOpen() {
         return !resources.isEmpty();
     }
 
@@ -175,7 +178,7 @@ final class RocksHandles implements AutoCloseable {
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, register(settings.journal())));
         for (Space space : SPACES) {
-            descriptors.add(new ColumnFamilyDescriptor(familyName(space), register(settings.of(space))));
+            descriptors.add(new ColumnFamilyDescriptor(RocksNames.familyName(space), register(settings.of(space))));
         }
         ManifestSeal.check(database);
         if (emptied.isEmpty() && !create && Files.exists(database.resolve("CURRENT"))) {
@@ -252,24 +255,24 @@ final class RocksHandles implements AutoCloseable {
                 .setStatsPersistPeriodSec(0);
     }
 
-    private static byte[] familyName(Space space) {
-        return space.name().toLowerCase(Locale.ROOT).getBytes(StandardCharsets.US_ASCII);
-    }
-
     private <T extends AutoCloseable> T register(T resource) {
         resources.push(resource);
         return resource;
     }
 
-    Path database() {
+    @Override
+    public Path database() {
         return database;
     }
 
-    /** Returns the table file with this name, unless it is obsolete. */
-    Optional<LiveFileMetaData> table(String name) {
-        return db.getLiveFilesMetaData().stream()
-                .filter(table -> nameOf(table).equals(name))
-                .findAny();
+    @Override
+    public long unflushedBytes() throws RocksDBException {
+        return db.getAggregatedLongProperty(PurgeCompactor.MEMTABLE_BYTES_PROPERTY);
+    }
+
+    @Override
+    public List<LiveFileMetaData> tables(Space space) throws RocksDBException {
+        return tables(familyIndex(space));
     }
 
     /** Returns the table files of one of the {@link #families}, ordered by their smallest keys. */
@@ -285,26 +288,13 @@ final class RocksHandles implements AutoCloseable {
         return space.ordinal() + 1;
     }
 
-    Path pathOf(LiveFileMetaData table) {
-        return database.resolve(nameOf(table));
-    }
-
-    static String nameOf(LiveFileMetaData table) {
-        return table.fileName().replace("/", "");
-    }
-
-    /** Returns empty for a file of the journal. */
-    static Optional<Space> spaceOf(LiveFileMetaData table) {
-        return Arrays.stream(SPACES)
-                .filter(space -> Arrays.equals(familyName(space), table.columnFamilyName()))
-                .findAny();
-    }
-
-    RocksDB db() {
+    @Override
+    public RocksDB db() {
         return db;
     }
 
-    ColumnFamilyHandle family(Space space) {
+    @Override
+    public ColumnFamilyHandle family(Space space) {
         return families[space.ordinal()];
     }
 
@@ -313,8 +303,8 @@ final class RocksHandles implements AutoCloseable {
         return allFamilies.get(0);
     }
 
-    /** Returns all column families: the journal's, followed by those of the spaces. */
-    List<ColumnFamilyHandle> families() {
+    @Override
+    public List<ColumnFamilyHandle> families() {
         return allFamilies;
     }
 

@@ -1,5 +1,6 @@
 package io.whorl.storage;
 
+import io.whorl.storage.directory.FreeSpaceGuard;
 import java.util.Objects;
 
 /**
@@ -29,7 +30,8 @@ public record RocksOptions(
     }
 
     private static final long MIB = 1024 * 1024;
-    private static final RocksOptions DEFAULTS = new RocksOptions(64 * MIB, 2, 256, Compression.LZ4, 256 * MIB);
+    private static final RocksOptions DEFAULTS =
+            new RocksOptions(64 * MIB, 2, 256, Compression.LZ4, FreeSpaceGuard.DEFAULT_MIN_FREE_BYTES);
 
     /** @throws IllegalArgumentException if a value is below its minimum, which the message states */
     public RocksOptions {

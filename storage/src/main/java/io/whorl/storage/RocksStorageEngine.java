@@ -10,8 +10,12 @@ import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.storage.RocksCursor.ScanMode;
+import io.whorl.storage.damage.DamagedTables;
+import io.whorl.storage.damage.LossFence;
+import io.whorl.storage.damage.OfflineWork;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLossSignal;
+import io.whorl.storage.directory.FreeSpaceGuard;
 import io.whorl.storage.directory.StorageErrorTranslator;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -324,7 +328,7 @@ public final class RocksStorageEngine implements StorageEngine {
         }
     }
 
-    private boolean runOffline(DatabaseUpkeep.OfflineWork work) throws IOException, RocksDBException {
+    private boolean runOffline(OfflineWork work) throws IOException, RocksDBException {
         return repairPause.runOffline(cursors::isEmpty, closing::get, work);
     }
 

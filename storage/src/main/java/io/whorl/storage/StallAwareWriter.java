@@ -1,5 +1,6 @@
 package io.whorl.storage;
 
+import io.whorl.storage.directory.FreeSpaceGuard;
 import io.whorl.storage.directory.StorageErrorTranslator;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;

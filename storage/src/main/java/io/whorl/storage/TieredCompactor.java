@@ -4,6 +4,7 @@ import io.whorl.core.spi.Space;
 import io.whorl.storage.TieringPolicy.LevelZeroCapacity;
 import io.whorl.storage.directory.BackgroundCheck;
 import io.whorl.storage.directory.DirectoryLossSignal;
+import io.whorl.storage.directory.FreeSpaceGuard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

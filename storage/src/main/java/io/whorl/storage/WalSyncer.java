@@ -2,6 +2,7 @@ package io.whorl.storage;
 
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
+import io.whorl.storage.damage.OfflineWork;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import io.whorl.storage.directory.DurableMarker;
 import io.whorl.storage.directory.StorageErrorTranslator;
@@ -74,7 +75,7 @@ final class WalSyncer {
     }
 
     /** Runs work that reopens the database. That is not allowed after a failed sync, whose failure it would hide. */
-    void runBetweenSyncs(DatabaseUpkeep.OfflineWork work) throws IOException, RocksDBException {
+    void runBetweenSyncs(OfflineWork work) throws IOException, RocksDBException {
         synchronized (syncLock) {
             if (syncs.failure() != null) {
                 throw syncs.failure();

@@ -1,6 +1,7 @@
 package io.whorl.storage;
 
 import io.whorl.storage.PurgeSchedule.PurgeDelay;
+import io.whorl.storage.directory.FreeSpaceGuard;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;

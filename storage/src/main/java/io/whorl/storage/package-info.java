@@ -4,7 +4,7 @@
  *
  * <p>Entry classes: nodes with a data directory use {@link io.whorl.storage.RocksStorageEngine} behind a
  * {@link io.whorl.storage.CachingStorageEngine}, and nodes without one use {@link io.whorl.storage.HeapStorageEngine}.
- * This package may import its subpackages {@code cache}, {@code files} and {@code directory}, {@code io.whorl.core.spi}, core's byte
+ * This package may import its subpackages {@code cache}, {@code damage}, {@code files} and {@code directory}, {@code io.whorl.core.spi}, core's byte
  * readers and writers, RocksDB, slf4j and the JDK. No RocksDB type appears in its public signatures.
  *
  * <p>Invariants:

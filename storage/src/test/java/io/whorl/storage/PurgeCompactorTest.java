@@ -8,6 +8,8 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.storage.PurgeSchedule.PurgeDelay;
 import io.whorl.storage.RocksOptions.Compression;
 import io.whorl.storage.directory.DirectoryLossSignal;
+import io.whorl.storage.directory.FreeSpaceGuard;
+import io.whorl.storage.directory.TimeMarker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

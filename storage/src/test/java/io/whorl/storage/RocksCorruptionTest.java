@@ -10,7 +10,7 @@ import io.whorl.core.spi.StorageEngine.PreviousShutdown;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
-import io.whorl.storage.directory.DamageMarker;
+import io.whorl.storage.damage.DamageMarker;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

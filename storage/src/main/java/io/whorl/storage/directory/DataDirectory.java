@@ -90,19 +90,29 @@ public final class DataDirectory {
     public void deleteRepairCopy() throws IOException {
         Files.deleteIfExists(database().resolve(repairCopy().getFileName())); // An older version copies one table.
         while (Files.exists(repairCopy())) {
-            SetAsideDatabases.deleteOneFile(repairCopy());
+            deleteOneFile(repairCopy());
         }
     }
 
-    Path path() {
+    /** Deletes one file of a tree, or its root if nothing else is left. Follows no links. */
+    public static void deleteOneFile(Path path) throws IOException {
+        String[] names = Files.isSymbolicLink(path) ? null : path.toFile().list();
+        if (names == null || names.length == 0) {
+            Files.delete(path);
+        } else {
+            deleteOneFile(path.resolve(names[0]));
+        }
+    }
+
+    public Path path() {
         return path;
     }
 
-    Path format() {
+    public Path format() {
         return path.resolve(FORMAT);
     }
 
-    Path openMarker() {
+    public Path openMarker() {
         return path.resolve("OPENED");
     }
 

@@ -1,5 +1,5 @@
 /**
- * A node's data directory: its layout, its lock, its marker files, the watcher that detects external changes, and the
+ * A node's data directory: its layout, its lock, its marker files, its free space, the watcher that detects external changes, and the
  * translation of disk errors. This package is not API: its types are public only for use by {@code io.whorl.storage},
  * and may change in any release.
  *

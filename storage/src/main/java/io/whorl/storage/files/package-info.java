@@ -1,10 +1,9 @@
 /**
- * The checks of a database's tables, logs and manifest, and the scan of damaged tables. Only RocksDB writes these files.
- * This package is not API.
+ * The names and formats within a database, and their compatibility with each version of RocksDB. This package is not API.
  *
- * <p>Entry class: {@link io.whorl.storage.files.TableFile}. Of the other
- * packages of this module, it imports only {@code directory}.
+ * <p>Entry classes: {@link io.whorl.storage.files.TableCompatibility} and {@link io.whorl.storage.files.WalCompatibility}. Of the
+ * other packages of this module, this one imports only {@code directory}.
  *
- * <p>Invariant: what is read from a file without its database may be old or deleted, and is never served.
+ * <p>Invariant: a database that the loaded RocksDB would misread is rejected before it is changed.
  */
 package io.whorl.storage.files;

@@ -1,6 +1,6 @@
-package io.whorl.storage;
+package io.whorl.storage.damage;
 
-import io.whorl.storage.directory.DamageMarker;
+import io.whorl.storage.files.RocksNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Records in the {@link DamageMarker} any damage that a {@link DatabaseRepair} cannot remove, before a database is opened. */
-final class StartupScrub {
+public final class StartupScrub {
     private static final Logger LOG = LoggerFactory.getLogger(StartupScrub.class);
 
     /** Bounds the delay of a start. The {@link TableScrubber} verifies the other files. */
@@ -19,19 +19,19 @@ final class StartupScrub {
 
     private StartupScrub() {}
 
-    static void run(RocksHandles rocks, List<LiveFileMetaData> tables) {
+    public static void run(RepairableDatabase rocks, List<LiveFileMetaData> tables) {
         DamageMarker marker = new DamageMarker(rocks.database());
         boolean keepsMarker = false;
         for (LiveFileMetaData table : tablesToVerify(tables, marker)) {
             try {
                 Optional<RocksDBException> damage = TableDamage.find(rocks, table);
                 if (damage.isPresent()) {
-                    marker.write(RocksHandles.nameOf(table), damage.get().getMessage());
+                    marker.write(RocksNames.nameOf(table), damage.get().getMessage());
                     return;
                 }
             } catch (RocksDBException e) {
                 LOG.debug("could not verify {}; the error does not show damage", table.fileName(), e);
-                keepsMarker |= marker.names(RocksHandles.nameOf(table));
+                keepsMarker |= marker.names(RocksNames.nameOf(table));
             }
         }
         if (!keepsMarker) {
@@ -51,9 +51,7 @@ final class StartupScrub {
                 chosen.add(table);
             }
         }
-        tables.stream()
-                .filter(table -> marker.names(RocksHandles.nameOf(table)))
-                .forEach(chosen::add);
+        tables.stream().filter(table -> marker.names(RocksNames.nameOf(table))).forEach(chosen::add);
         return chosen;
     }
 }

@@ -1,4 +1,4 @@
-package io.whorl.storage.files;
+package io.whorl.storage.damage;
 
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;

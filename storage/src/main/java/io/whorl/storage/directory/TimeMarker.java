@@ -1,4 +1,4 @@
-package io.whorl.storage;
+package io.whorl.storage.directory;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,17 +13,17 @@ import org.slf4j.LoggerFactory;
  * An empty file whose modification time records when periodic work was last done. Without it, a node that restarts more
  * often than the work is due would never do it.
  */
-final class TimeMarker {
+public final class TimeMarker {
     private static final Logger LOG = LoggerFactory.getLogger(TimeMarker.class);
 
     private final Path file;
 
-    TimeMarker(Path file) {
+    public TimeMarker(Path file) {
         this.file = file;
     }
 
     /** Returns the age of the recorded time. If that is unknown or in the future, the time counts from now on. */
-    Duration age() {
+    public Duration age() {
         long time = file.toFile().lastModified();
         Instant now = Instant.now();
         if (time == 0 || time > now.toEpochMilli()) {
@@ -33,7 +33,7 @@ final class TimeMarker {
         return Duration.ofMillis(now.toEpochMilli() - time);
     }
 
-    void write(Instant time) {
+    public void write(Instant time) {
         try {
             file.toFile().createNewFile();
             Files.setLastModifiedTime(file, FileTime.from(time));

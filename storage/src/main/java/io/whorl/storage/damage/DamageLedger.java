@@ -1,4 +1,4 @@
-package io.whorl.storage;
+package io.whorl.storage.damage;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.LossConsent;

@@ -1,5 +1,6 @@
-package io.whorl.storage;
+package io.whorl.storage.damage;
 
+import io.whorl.storage.directory.TimeMarker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,16 +18,16 @@ import org.rocksdb.RocksDBException;
  * <p>The six days are divided into turns, and a file's number determines its turn. A marker records the last turn, so a
  * node that was down makes up for those that it has missed.
  */
-final class TableScrubber {
+public final class TableScrubber {
     static final int TURNS = 864;
     static final Duration TURN = Duration.ofMinutes(10);
     private static final long BYTES_PER_CALL = 32 << 20;
 
-    private final RocksHandles rocks;
+    private final RepairableDatabase rocks;
     private final TimeMarker marker;
     private long lastTurn;
 
-    TableScrubber(RocksHandles rocks) {
+    public TableScrubber(RepairableDatabase rocks) {
         this.rocks = rocks;
         this.marker = new TimeMarker(rocks.database().resolve("SCRUBBED"));
         Duration age = marker.age();
@@ -39,7 +40,7 @@ final class TableScrubber {
     }
 
     /** Verifies the files of the turns that are due, but begins no further turn after {@value #BYTES_PER_CALL} bytes. */
-    void scrub(Instant now, Consumer<RocksDBException> onError) {
+    public void scrub(Instant now, Consumer<RocksDBException> onError) {
         long current = turnAt(now);
         lastTurn = Math.max(current - TURNS, Math.min(current, lastTurn));
         if (lastTurn == current) {

@@ -1,4 +1,4 @@
-package io.whorl.storage;
+package io.whorl.storage.damage;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
@@ -6,9 +6,6 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.store.StoredReplicas;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.version.ByteKey;
-import io.whorl.storage.files.KeySpan;
-import io.whorl.storage.files.SkippingScan;
-import io.whorl.storage.files.TableFile;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -31,13 +28,13 @@ final class ReadableEntries {
         void accept(byte[] key, byte[] value) throws RocksDBException;
     }
 
-    private final RocksHandles rocks;
+    private final RepairableDatabase rocks;
     private final Space space;
     private final ReadableEntrySink sink;
     private final List<ReplicaId> replicas;
     private final Set<ReplicaId> affected = new TreeSet<>();
 
-    ReadableEntries(RocksHandles rocks, StorageEngine engine, Space space, ReadableEntrySink sink) {
+    ReadableEntries(RepairableDatabase rocks, StorageEngine engine, Space space, ReadableEntrySink sink) {
         this.rocks = rocks;
         this.space = space;
         this.sink = sink;
@@ -62,7 +59,7 @@ final class ReadableEntries {
                 ReadOptions memtables = new ReadOptions().setReadTier(ReadTier.MEMTABLE_TIER)) {
             for (KeySpan gap : scanWith(all).scan(span, (key, entry) -> sink.accept(key, entry.value()))) {
                 scanWith(memtables).scan(gap, (key, entry) -> get(key));
-                for (LiveFileMetaData table : rocks.tables(RocksHandles.familyIndex(space))) {
+                for (LiveFileMetaData table : rocks.tables(space)) {
                     getKeysOf(table, gap.intersect(KeySpan.of(table)));
                 }
             }

@@ -1,6 +1,10 @@
-package io.whorl.storage.directory;
+package io.whorl.storage.damage;
 
 import io.whorl.core.version.ByteWriter;
+import io.whorl.storage.directory.DataDirectory;
+import io.whorl.storage.directory.DirectoryLock;
+import io.whorl.storage.directory.SealedFile;
+import io.whorl.storage.directory.SyncedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -135,7 +139,7 @@ public final class SetAsideDatabases {
             copyMarkers(aside, data);
             move(aside.database(), data.database());
             while (Files.exists(aside.path().resolve(DISCARDED))) {
-                deleteOneFile(aside.path().resolve(DISCARDED));
+                DataDirectory.deleteOneFile(aside.path().resolve(DISCARDED));
             }
             deleteMarkers(aside);
         }
@@ -151,7 +155,7 @@ public final class SetAsideDatabases {
         for (DataDirectory aside : directories()) {
             Path discarded = aside.path().resolve(DISCARDED);
             if (Files.notExists(aside.database()) && Files.exists(discarded)) {
-                deleteOneFile(discarded);
+                DataDirectory.deleteOneFile(discarded);
                 if (Files.notExists(discarded)) {
                     deleteMarkers(aside);
                 }
@@ -171,15 +175,6 @@ public final class SetAsideDatabases {
 
     private static List<Path> markersOf(DataDirectory directory) {
         return List.of(directory.format(), directory.durableMarker(), directory.openMarker());
-    }
-
-    static void deleteOneFile(Path path) throws IOException {
-        String[] names = Files.isSymbolicLink(path) ? null : path.toFile().list();
-        if (names == null || names.length == 0) {
-            Files.delete(path);
-        } else {
-            deleteOneFile(path.resolve(names[0]));
-        }
     }
 
     /** A directory without {@code FORMAT} may be anyone's, so nothing in it counts. */

@@ -1,8 +1,7 @@
-package io.whorl.storage;
+package io.whorl.storage.directory;
 
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
-import io.whorl.storage.directory.DiskBudget;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,7 +13,9 @@ import java.util.function.LongSupplier;
  * read-only until it is reopened. An earlier rejection leaves everything intact, and writes resume automatically once
  * space is available. The reserve also has room for the compactions that free space ({@link DiskBudget}).
  */
-final class FreeSpaceGuard {
+public final class FreeSpaceGuard {
+    public static final long DEFAULT_MIN_FREE_BYTES = 256 << 20;
+
     /** Querying the file system costs about a microsecond, so it is done only once per this many written bytes. */
     private static final long CHECK_EVERY_BYTES = 1 << 20;
 
@@ -36,28 +37,28 @@ final class FreeSpaceGuard {
      * @param minFreeBytes the number of bytes to keep free; 0 disables the check. A value up to the default is capped
      *     at the budget's reserve, so that small file systems remain usable
      */
-    FreeSpaceGuard(Path directory, long minFreeBytes) {
+    public FreeSpaceGuard(Path directory, long minFreeBytes) {
         this.directory = directory;
         // Not a FileStore: Java looks that up in the mount table, where a process in a chroot may not find it.
         this.file = directory.toFile();
         this.budget = DiskBudget.of(directory);
-        boolean capped = minFreeBytes <= RocksOptions.defaults().minFreeBytes();
+        boolean capped = minFreeBytes <= DEFAULT_MIN_FREE_BYTES;
         this.minReserveBytes = capped ? Math.min(minFreeBytes, budget.reserveBytes()) : minFreeBytes;
         this.reserveBytes = minReserveBytes;
         this.deleteFloorBytes = Math.min(Math.min(minReserveBytes / 2, AMPLE_BYTES), budget.maxDeleteFloorBytes());
         this.checkIntervalBytes = Math.min(CHECK_EVERY_BYTES, minReserveBytes / 32);
     }
 
-    DiskBudget budget() {
+    public DiskBudget budget() {
         return budget;
     }
 
-    long reserveBytes() {
+    public long reserveBytes() {
         return reserveBytes;
     }
 
     /** Adapts the reserve to the size of the table files. A small database needs little, however large its volume is. */
-    void reserveFor(long tableBytes) {
+    public void reserveFor(long tableBytes) {
         if (minReserveBytes > 0) {
             reserveBytes = Math.max(minReserveBytes, Math.min(budget.reserveBytes(), 2 * tableBytes));
         }
@@ -68,17 +69,17 @@ final class FreeSpaceGuard {
      * a write. The listener receives the bytes
      * written since the previous call, and may delay the writer.
      */
-    void onChecked(LongConsumer listener) {
+    public void onChecked(LongConsumer listener) {
         onChecked = listener;
     }
 
     /** Sets how to measure the files of running compactions. They count as free, because the reserve is meant for them. */
-    void measureTemporaryBytesWith(LongSupplier measure) {
+    public void measureTemporaryBytesWith(LongSupplier measure) {
         temporaryBytes = measure;
     }
 
     /** Returns true if the reserve is free. Called before each write, with the size of that write. */
-    boolean admits(long bytes) {
+    public boolean admits(long bytes) {
         if (reserveBytes == 0 || uncheckedBytes.addAndGet(bytes) < checkIntervalBytes) {
             return true;
         }
@@ -97,17 +98,17 @@ final class FreeSpaceGuard {
     }
 
     /** Returns true if a delete may be logged. Deletes may use the reserve, except for what RocksDB's files need. */
-    boolean admitsDelete() {
+    public boolean admitsDelete() {
         return freeBytes() >= deleteFloorBytes;
     }
 
     /** Returns true if a purge may write this many bytes. Like a delete, it may use the reserve. */
-    boolean admitsPurge(long bytes) {
+    public boolean admitsPurge(long bytes) {
         return freeBytes() - deleteFloorBytes >= bytes;
     }
 
     /** Returns the exception for a write that was not admitted. */
-    StorageException rejection() {
+    public StorageException rejection() {
         return new StorageException(
                 StorageErrorType.FULL,
                 "a write was rejected and not applied: " + freeBytes() + " bytes are free for " + directory + ", and "
@@ -116,7 +117,7 @@ final class FreeSpaceGuard {
     }
 
     /** Returns true if a write would currently be accepted. */
-    boolean isEnough() {
+    public boolean isEnough() {
         if (reserveBytes == 0) {
             return true;
         }
@@ -131,7 +132,7 @@ final class FreeSpaceGuard {
     }
 
     /** Returns true if the last check has found too little space. */
-    boolean isRejecting() {
+    public boolean isRejecting() {
         return rejecting;
     }
 
@@ -141,17 +142,17 @@ final class FreeSpaceGuard {
     }
 
     /** Returns true if there is certainly enough space for RocksDB's next files. */
-    boolean isAmple() {
+    public boolean isAmple() {
         return freeBytes() >= Math.max(minReserveBytes, AMPLE_BYTES);
     }
 
     /** Returns true if {@code bytes} can be written without using the reserve. */
-    boolean hasSpaceFor(long bytes) {
+    public boolean hasSpaceFor(long bytes) {
         return spareBytes() >= bytes;
     }
 
     /** Returns the bytes that can be written without using the reserve; negative if the reserve is in use. */
-    long spareBytes() {
+    public long spareBytes() {
         return freeBytes() - reserveBytes;
     }
 

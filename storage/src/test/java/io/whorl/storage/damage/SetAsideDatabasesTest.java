@@ -1,7 +1,8 @@
-package io.whorl.storage.directory;
+package io.whorl.storage.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.storage.directory.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.whorl.storage;
+package io.whorl.storage.damage;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
@@ -6,10 +6,8 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch.PutEntry;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.storage.directory.DataDirectory;
-import io.whorl.storage.directory.SetAsideDatabases;
 import io.whorl.storage.directory.SyncedFiles;
-import io.whorl.storage.files.KeySpan;
-import io.whorl.storage.files.TableFile;
+import io.whorl.storage.files.RocksNames;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -45,13 +43,13 @@ final class DatabaseRepair {
     private static final KeySpan ALL_KEYS =
             new KeySpan(new byte[0], HexFormat.of().parseHex("ff".repeat(20)));
 
-    private final RocksHandles rocks;
+    private final RepairableDatabase rocks;
     private final StorageEngine engine;
     private final LossFence fence;
     private final DataDirectory data;
     private volatile boolean isCanceled;
 
-    DatabaseRepair(RocksHandles rocks, StorageEngine engine, LossFence fence) {
+    DatabaseRepair(RepairableDatabase rocks, StorageEngine engine, LossFence fence) {
         this.rocks = rocks;
         this.engine = engine;
         this.fence = fence;
@@ -61,7 +59,7 @@ final class DatabaseRepair {
     /** Returns the replicas that would lose entries of a file. The database may be in use. */
     List<ReplicaId> affectedReplicas(LiveFileMetaData table) throws RocksDBException {
         ReadableEntries entries = new ReadableEntries(
-                rocks, engine, RocksHandles.spaceOf(table).orElseThrow(), (key, value) -> checkCanceled());
+                rocks, engine, RocksNames.spaceOf(table).orElseThrow(), (key, value) -> checkCanceled());
         for (KeySpan gap : TableFile.scan(rocks.pathOf(table), KeySpan.of(table), (key, entry) -> checkCanceled())) {
             entries.read(gap);
         }
@@ -119,7 +117,7 @@ final class DatabaseRepair {
     }
 
     private List<ReplicaId> fillCopy(Space space, String reason) throws RocksDBException {
-        try (RocksHandles copy = rocks.openClone(data.repairCopy(), space);
+        try (RepairableDatabase copy = rocks.openClone(data.repairCopy(), space);
                 WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
                 FlushOptions flush = new FlushOptions().setAllowWriteStall(true)) {
             ReadableEntries entries = new ReadableEntries(rocks, engine, space, (key, value) -> {

@@ -1,4 +1,4 @@
-package io.whorl.storage.files;
+package io.whorl.storage.damage;
 
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,7 +19,7 @@ import org.rocksdb.RocksDBException;
  * @param iterators opens an iterator
  * @param keyOf returns an iterator's current key
  */
-public record SkippingScan<I extends AbstractRocksIterator<?>>(Supplier<I> iterators, Function<I, byte[]> keyOf) {
+record SkippingScan<I extends AbstractRocksIterator<?>>(Supplier<I> iterators, Function<I, byte[]> keyOf) {
     /** Ends the search if the messages vary, as with unreliable memory. The last gap then has all remaining keys. */
     private static final int MAX_GAPS = 10_000;
 
@@ -27,12 +27,12 @@ public record SkippingScan<I extends AbstractRocksIterator<?>>(Supplier<I> itera
     private static final int MAX_TRAILING_ONES = 16;
 
     /** Receives the readable keys in ascending order, each with the iterator that is at its entry. */
-    public interface ReadableKeyVisitor<I> {
+    interface ReadableKeyVisitor<I> {
         void visit(byte[] key, I iterator) throws RocksDBException;
     }
 
     /** Visits the readable entries of a span, and returns the gaps that contain all others. */
-    public List<KeySpan> scan(KeySpan span, ReadableKeyVisitor<? super I> visitor) throws RocksDBException {
+    List<KeySpan> scan(KeySpan span, ReadableKeyVisitor<? super I> visitor) throws RocksDBException {
         List<KeySpan> gaps = new ArrayList<>();
         byte[] next = span.first();
         while (!span.endsBefore(next)) {

@@ -1,7 +1,7 @@
-package io.whorl.storage.files;
+package io.whorl.storage.damage;
 
+import io.whorl.storage.damage.SkippingScan.ReadableKeyVisitor;
 import io.whorl.storage.directory.ReadErrors;
-import io.whorl.storage.files.SkippingScan.ReadableKeyVisitor;
 import java.nio.file.Path;
 import java.util.List;
 import org.rocksdb.BlockBasedTableConfig;
@@ -49,8 +49,7 @@ public final class TableFile {
     }
 
     /** Visits the keys of a span for which a file has a readable value, and returns the gaps that it cannot read. */
-    public static List<KeySpan> scan(Path path, KeySpan span, ReadableKeyVisitor<Object> visitor)
-            throws RocksDBException {
+    static List<KeySpan> scan(Path path, KeySpan span, ReadableKeyVisitor<Object> visitor) throws RocksDBException {
         // With a cache, RocksDB would read the whole index at once, and fail if any part of it is damaged.
         try (Options lazy = new Options().setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
                 ReadOptions reading = new ReadOptions();

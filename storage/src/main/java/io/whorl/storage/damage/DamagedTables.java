@@ -1,13 +1,14 @@
-package io.whorl.storage;
+package io.whorl.storage.damage;
 
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.storage.directory.BackgroundCheck;
-import io.whorl.storage.directory.DamageMarker;
 import io.whorl.storage.directory.DirectoryLossSignal;
-import io.whorl.storage.files.TableFile;
+import io.whorl.storage.directory.FreeSpaceGuard;
+import io.whorl.storage.files.RocksNames;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * compaction meets the damage meanwhile, the database is reopened without compactions. Damage that no repair can remove, or
  * only a costly one, is recorded in the {@link DamageMarker}, so that the node replaces itself.
  */
-final class DamagedTables {
+public final class DamagedTables {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedTables.class);
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(10);
 
@@ -49,12 +50,12 @@ final class DamagedTables {
     private static final long MAX_QUICK_REPAIR_BYTES = 1L << 30;
 
     /** Does some work and reopens the database, which clears the error of a compaction. */
-    interface DatabaseReopener {
+    public interface DatabaseReopener {
         /** Returns false if the database cannot be taken out of use at the moment. */
-        boolean reopenAfter(DatabaseUpkeep.OfflineWork work) throws IOException, RocksDBException;
+        boolean reopenAfter(OfflineWork work) throws IOException, RocksDBException;
     }
 
-    private final RocksHandles rocks;
+    private final RepairableDatabase rocks;
     private final FreeSpaceGuard freeSpace;
     private final DirectoryLossSignal loss;
     private final DatabaseReopener reopener;
@@ -72,9 +73,9 @@ final class DamagedTables {
     private BooleanSupplier isReadOnly = () -> false;
     private volatile boolean hasRejectedWrite;
 
-    DamagedTables(
+    public DamagedTables(
             Path directory,
-            RocksHandles rocks,
+            RepairableDatabase rocks,
             FreeSpaceGuard freeSpace,
             DirectoryLossSignal loss,
             StorageEngine engine,
@@ -93,8 +94,8 @@ final class DamagedTables {
         this.postponedMarker = DamageMarker.postponed(rocks.database());
     }
 
-    /** @param isReadOnly see {@link StallAwareWriter#isReadOnlyForLackOfSpace} */
-    void start(BooleanSupplier isReadOnly) {
+    /** @param isReadOnly returns true if RocksDB has run out of space, and has not resumed since */
+    public void start(BooleanSupplier isReadOnly) {
         this.isReadOnly = isReadOnly;
         boolean isScrubOverdue = scrubber.isOverdue(Instant.now());
         marker.table().ifPresent(ledger.pending::add);
@@ -106,7 +107,7 @@ final class DamagedTables {
     }
 
     /** Cancels a running repair. Damage that has stopped the node is examined first, or it would stop the next start too. */
-    void stop() {
+    public void stop() {
         repair.cancel();
         thread.stop();
         for (String name : ledger.pending) {
@@ -122,7 +123,7 @@ final class DamagedTables {
     }
 
     /** Takes note of any error. Returns true if its cause is damage whose repair will be tried. */
-    boolean report(RocksDBException error) {
+    public boolean report(RocksDBException error) {
         Optional<String> name = TableDamage.tableOf(error, rocks).filter(table -> !ledger.beyondRepair.contains(table));
         if (name.isPresent() && !ledger.postponed.containsKey(name.get()) && ledger.pending.add(name.get())) {
             LOG.warn("A table file is damaged: {}. Check the disk", error.getMessage());
@@ -131,16 +132,16 @@ final class DamagedTables {
         return name.isPresent();
     }
 
-    boolean isRepairPending() {
+    public boolean isRepairPending() {
         return !ledger.pending.isEmpty();
     }
 
-    DamageLedger ledger() {
+    public LossConsent ledger() {
         return ledger;
     }
 
     /** Examines the postponed files again, which reopens the database. Called when damage has made RocksDB reject a write. */
-    void onWriteRejected() {
+    public void onWriteRejected() {
         hasRejectedWrite = true;
         List<String> repairable = ledger.postponed.keySet().stream()
                 .filter(name -> !ledger.beyondRepair.contains(name))
@@ -151,7 +152,7 @@ final class DamagedTables {
     }
 
     /** Returns what an operator can do about a damaged file that stays in the database. */
-    Optional<String> obstacle() {
+    public Optional<String> obstacle() {
         return Stream.concat(ledger.beyondRepair.stream(), ledger.postponed.keySet().stream())
                 .findFirst()
                 .map(name -> rocks.database().resolve(name)
@@ -161,7 +162,7 @@ final class DamagedTables {
     }
 
     /** Repairs the reported files, or else verifies those that are due. */
-    void check() {
+    public void check() {
         // A compaction can replace a file whose damage comes and goes.
         ledger.beyondRepair.removeIf(name -> Files.notExists(rocks.database().resolve(name)));
         ledger.postponed.forEach((name, replicas) -> {
@@ -248,7 +249,7 @@ final class DamagedTables {
         Predicate<ReplicaId> mayLose = ledger.mayLose();
         if (mayRepair(name, replicas)) {
             return reopener.reopenAfter(
-                    () -> replaceDatabase(name, RocksHandles.spaceOf(table).orElseThrow(), mayLose));
+                    () -> replaceDatabase(name, RocksNames.spaceOf(table).orElseThrow(), mayLose));
         }
         // A database with a damaged index may not open again, so it stays open as long as it accepts writes.
         return !hasRejectedWrite || (hasSpaceToReopen(0) && reopener.reopenAfter(() -> hasRejectedWrite = false));
@@ -256,7 +257,7 @@ final class DamagedTables {
 
     /** Asks for the node's replacement if the repair is costly. */
     private boolean mayRepair(String name, List<ReplicaId> replicas) {
-        Optional<Space> space = rocks.table(name).flatMap(RocksHandles::spaceOf);
+        Optional<Space> space = rocks.table(name).flatMap(RocksNames::spaceOf);
         if (space.isEmpty()) {
             return true;
         }
@@ -316,8 +317,7 @@ final class DamagedTables {
 
     /** Reopening the database flushes its memtables. */
     private boolean hasSpaceToReopen(long otherBytes) throws RocksDBException {
-        return freeSpace.admitsPurge(
-                otherBytes + rocks.db().getAggregatedLongProperty(PurgeCompactor.MEMTABLE_BYTES_PROPERTY));
+        return freeSpace.admitsPurge(otherBytes + rocks.unflushedBytes());
     }
 
     private void condemn(String name, String reason) {

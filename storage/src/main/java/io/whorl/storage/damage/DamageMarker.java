@@ -1,7 +1,8 @@
-package io.whorl.storage.directory;
+package io.whorl.storage.damage;
 
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
+import io.whorl.storage.directory.SealedFile;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;

@@ -1,8 +1,7 @@
-package io.whorl.storage;
+package io.whorl.storage.damage;
 
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DurableMarker;
-import io.whorl.storage.files.TableFile;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +20,7 @@ import org.rocksdb.WALRecoveryMode;
  * Recovers a database in read-only mode first, which changes no file. A real recovery stops at the first damaged record of the
  * log, and then deletes the log with all later batches. It also deletes the tables that a truncated manifest does not name.
  */
-final class RecoveryRehearsal {
+public final class RecoveryRehearsal {
 
     private RecoveryRehearsal() {}
 
@@ -31,7 +30,7 @@ final class RecoveryRehearsal {
      * @param minSequence a sequence number that has to be recovered even if it was not synced
      * @return the table files
      */
-    static List<LiveFileMetaData> run(
+    public static List<LiveFileMetaData> run(
             Path database, long minSequence, DBOptions options, List<ColumnFamilyDescriptor> families)
             throws RocksDBException {
         OptionalLong durable = DurableMarker.sequenceIn(new DataDirectory(database.getParent()).durableMarker());

@@ -1,4 +1,4 @@
-package io.whorl.storage;
+package io.whorl.storage.damage;
 
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
@@ -22,11 +22,11 @@ import java.util.stream.Stream;
  * its records and dots therefore fail, and the mark stays as it is, until the replica has stored a quarantine mark
  * itself or is erased. Thread-safe.
  */
-final class LossFence {
+public final class LossFence {
     private final Map<ReplicaId, String> reasons = new ConcurrentHashMap<>();
 
     /** Returns true if the change quarantines a replica, whose salvage then starts from the beginning. */
-    static boolean isQuarantine(BatchOperation change) {
+    public static boolean isQuarantine(BatchOperation change) {
         if (change.space() != Space.META
                 || !(change instanceof WriteBatch.PutEntry put)
                 || !ReplicaKeys.isHealth(put.key())) {
@@ -36,7 +36,7 @@ final class LossFence {
         return mark.stage() == HealthMark.Stage.RECORDS && mark.isAtStart();
     }
 
-    static WriteBatch.PutEntry quarantine(ReplicaId replica, String reason) {
+    public static WriteBatch.PutEntry quarantine(ReplicaId replica, String reason) {
         byte[] mark = StoredValueCodec.sealHealth(HealthMark.unreadable("replica " + replica + ": " + reason));
         return new WriteBatch.PutEntry(Space.META, ReplicaKeys.health(replica), mark);
     }
@@ -45,7 +45,7 @@ final class LossFence {
         reasons.put(replica, reason);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return reasons.isEmpty();
     }
 
@@ -54,7 +54,7 @@ final class LossFence {
     }
 
     /** Throws if the key belongs to the records or dots of a fenced replica. */
-    void check(Space space, byte[] key) {
+    public void check(Space space, byte[] key) {
         if (!isEmpty() && (space == Space.RECORDS || space == Space.DOTS)) {
             ReplicaKeys.replicaOf(key).map(reasons::get).ifPresent(reason -> {
                 throw StorageException.repairable(reason, null);
@@ -63,7 +63,7 @@ final class LossFence {
     }
 
     /** Returns the changes, followed by the quarantine marks that they would overwrite or delete too early. */
-    List<BatchOperation> keepingMarks(List<BatchOperation> changes) {
+    public List<BatchOperation> keepingMarks(List<BatchOperation> changes) {
         List<BatchOperation> all = new ArrayList<>(changes);
         if (changes.stream().anyMatch(LossFence::changesHealth)) {
             reasons.forEach((replica, reason) -> {
@@ -77,7 +77,7 @@ final class LossFence {
     }
 
     /** Lifts the fences of the replicas that the applied changes have quarantined or erased. */
-    void onApplied(List<BatchOperation> changes) {
+    public void onApplied(List<BatchOperation> changes) {
         for (BatchOperation change : changes) {
             if (lifts(change)) {
                 reasons.keySet().removeIf(replica -> touches(change, ReplicaKeys.health(replica)));

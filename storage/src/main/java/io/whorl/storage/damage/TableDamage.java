@@ -1,8 +1,8 @@
-package io.whorl.storage;
+package io.whorl.storage.damage;
 
 import io.whorl.core.spi.Space;
 import io.whorl.storage.directory.ReadErrors;
-import io.whorl.storage.files.TableFile;
+import io.whorl.storage.files.RocksNames;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -23,7 +23,7 @@ final class TableDamage {
     }
 
     /** Like {@link #tableOf(RocksDBException)}, but searches the database for damage that RocksDB reports without a name. */
-    static Optional<String> tableOf(RocksDBException error, RocksHandles rocks) {
+    static Optional<String> tableOf(RocksDBException error, RepairableDatabase rocks) {
         if (!TableFile.isCorruption(error) || !rocks.isOpen()) {
             return Optional.empty();
         }
@@ -46,7 +46,7 @@ final class TableDamage {
 
     /** Returns false for the meta space and the journal, which hold votes, promises and other state of this node alone. */
     static boolean peersCanRestore(LiveFileMetaData table) {
-        return RocksHandles.spaceOf(table).filter(space -> space != Space.META).isPresent();
+        return RocksNames.spaceOf(table).filter(space -> space != Space.META).isPresent();
     }
 
     /**
@@ -54,7 +54,7 @@ final class TableDamage {
      *
      * @throws RocksDBException on another I/O error, also if a compaction has deleted the file
      */
-    static Optional<RocksDBException> find(RocksHandles rocks, LiveFileMetaData table) throws RocksDBException {
+    static Optional<RocksDBException> find(RepairableDatabase rocks, LiveFileMetaData table) throws RocksDBException {
         Path path = rocks.pathOf(table);
         try {
             TableFile.verify(path, true);
