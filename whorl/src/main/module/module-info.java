@@ -20,22 +20,57 @@ open module io.whorl {
     requires rocksdbjni;
 
     exports io.whorl;
-    exports io.whorl.internal to io.whorl.backup, io.whorl.cli, io.whorl.console, io.whorl.server, io.whorl.testkit;
-    exports io.whorl.internal.bucket to io.whorl.backup;
-    exports io.whorl.internal.catalog to io.whorl.cli;
-    exports io.whorl.internal.changes to io.whorl.backup;
-    exports io.whorl.internal.client to io.whorl.testkit;
-    exports io.whorl.internal.feed to io.whorl.backup;
-    exports io.whorl.internal.handle to io.whorl.backup, io.whorl.bucket4j;
-    exports io.whorl.internal.host to io.whorl.testkit;
-    exports io.whorl.internal.lane to io.whorl.testkit;
-    exports io.whorl.internal.lock to io.whorl.backup, io.whorl.cli, io.whorl.shedlock;
-    exports io.whorl.internal.node to io.whorl.backup, io.whorl.testkit;
-    exports io.whorl.internal.platform to io.whorl.backup, io.whorl.testkit;
-    exports io.whorl.internal.raw to io.whorl.backup, io.whorl.cli, io.whorl.console;
-    exports io.whorl.internal.register to io.whorl.backup, io.whorl.cli;
-    exports io.whorl.internal.request to io.whorl.backup, io.whorl.spring;
-    exports io.whorl.internal.scan to io.whorl.backup;
-    exports io.whorl.internal.status to io.whorl.cli, io.whorl.console;
-    exports io.whorl.internal.transaction to io.whorl.backup;
+    exports io.whorl.internal to
+            io.whorl.backup,
+            io.whorl.cli,
+            io.whorl.console,
+            io.whorl.server,
+            io.whorl.testkit;
+    exports io.whorl.internal.bucket to
+            io.whorl.backup;
+    exports io.whorl.internal.catalog to
+            io.whorl.cli;
+    exports io.whorl.internal.changes to
+            io.whorl.backup;
+    exports io.whorl.internal.client to
+            io.whorl.testkit;
+    exports io.whorl.internal.feed to
+            io.whorl.backup;
+    exports io.whorl.internal.handle to
+            io.whorl.backup,
+            io.whorl.bucket4j;
+    exports io.whorl.internal.host to
+            io.whorl.testkit;
+    exports io.whorl.internal.lane to
+            io.whorl.testkit;
+    exports io.whorl.internal.lock to
+            io.whorl.backup,
+            io.whorl.cli,
+            io.whorl.shedlock;
+    exports io.whorl.internal.node to
+            io.whorl.backup,
+            io.whorl.testkit;
+    exports io.whorl.internal.platform to
+            io.whorl.backup,
+            io.whorl.testkit;
+    exports io.whorl.internal.raw to
+            io.whorl.backup,
+            io.whorl.cli,
+            io.whorl.console;
+    exports io.whorl.internal.register to
+            io.whorl.backup,
+            io.whorl.cli;
+    exports io.whorl.internal.request to
+            io.whorl.backup,
+            io.whorl.spring;
+    exports io.whorl.internal.scan to
+            io.whorl.backup;
+    exports io.whorl.internal.settings to
+            io.whorl.cli,
+            io.whorl.server;
+    exports io.whorl.internal.status to
+            io.whorl.cli,
+            io.whorl.console;
+    exports io.whorl.internal.transaction to
+            io.whorl.backup;
 }

@@ -41,6 +41,7 @@ class ConfigurationTest {
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
                 .filter(method -> method.getReturnType() == WhorlBuilder.class)
                 .map(Method::getName)
+                .filter(name -> !name.equals("settings"))
                 .collect(Collectors.toSet());
 
         assertThat(documentedDefaults("docs/reference/options.md", "## Options of a node")

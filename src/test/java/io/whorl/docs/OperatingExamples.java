@@ -10,6 +10,7 @@ import io.whorl.console.Console;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Properties;
 import javax.net.ssl.SSLContext;
 
 /** The Java examples in docs/operating. {@link ExamplesTest} runs those that do not need real host addresses. */
@@ -32,6 +33,14 @@ final class OperatingExamples {
 
         builder.listen("10.0.0.1", 7701).tls(singleFile);
         return List.of(singleFile, separateFiles, ownContext);
+    }
+
+    static Whorl startFromSettings(Properties properties) {
+        Whorl node = Whorl.builder()
+                .clusterName("shop") // a default, which the settings can override
+                .settings(properties, System.getenv())
+                .start();
+        return node;
     }
 
     static void watch(Whorl node) {

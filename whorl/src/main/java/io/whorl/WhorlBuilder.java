@@ -14,17 +14,23 @@ import io.whorl.internal.client.ConnectedClient;
 import io.whorl.internal.host.NodeEnvironment;
 import io.whorl.internal.host.RequiredLibrary;
 import io.whorl.internal.node.EmbeddedNode;
+import io.whorl.internal.settings.NodeSetting;
+import io.whorl.internal.settings.NodeSettings;
+import io.whorl.internal.settings.SettingsReader;
 import io.whorl.transport.tls.SecretRedactor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /**
  * Configures and starts a node, or connects a client. Not thread-safe. A builder can be reused after a start. Every
@@ -37,7 +43,48 @@ public final class WhorlBuilder {
     private Optional<Tls> tls = Optional.empty();
     private Optional<Path> access = Optional.empty();
 
+    /** Whether {@link #settings} has set the listen address. As in the server, a wildcard then advertises the host's name. */
+    private boolean isListenFromSettings;
+
     WhorlBuilder() {}
+
+    /**
+     * Sets options from maps of strings, such as the environment or {@link java.util.Properties}. A later map overrides
+     * an earlier one. Options that no map names keep their values, so set the application's defaults first:
+     *
+     * <pre>{@code
+     * Whorl node = Whorl.builder().clusterName("shop").settings(properties, System.getenv()).start();
+     * }</pre>
+     *
+     * <p>A name is that of a method of this builder, with Whorl's prefix. Case and separators do not matter:
+     * {@code whorl.contact-points} and {@code WHORL_CONTACT_POINTS} are the same. Names without the prefix are ignored,
+     * and so are the variables that Kubernetes defines for a service called {@code whorl}. Any other unknown variable
+     * that begins with {@code WHORL_} causes a warning in the log.
+     *
+     * <p>Values are written as for {@code whorl serve}: {@code 30s}, {@code 256MB}, {@code shop-1:7701,shop-2:7701}. If
+     * {@code whorl.listen} names all interfaces, the node advertises its host's name by default.
+     *
+     * <p>{@code whorl.tls} names a {@linkplain Tls#pem(Path) PEM file}. {@code whorl.tls-key}, {@code whorl.tls-authorities},
+     * {@code whorl.tls-members} and {@code whorl.tls-accepting-plain} complete it, and belong in the same call. They
+     * replace an earlier TLS configuration, whose {@linkplain Tls#members members} stay in force unless others are named.
+     *
+     * @throws IllegalArgumentException if a property with Whorl's prefix is unknown, a value is empty or invalid, or one
+     *     map has different values for two spellings of a name. Other options may have been set by then
+     */
+    public WhorlBuilder settings(Map<?, ?>... sources) {
+        NodeSettings settings = new SettingsReader(LoggerFactory.getLogger(WhorlBuilder.class)::warn).read(sources);
+        List<String> members = tls.map(earlier -> earlier.settings().members()).orElse(List.of());
+        settings.applyTo(this);
+        if (!members.isEmpty() && settings.find(NodeSetting.MEMBERS).isEmpty()) {
+            // Naming another certificate must not let every certificate join the cluster.
+            tls = tls.map(current -> current.members(members.toArray(String[]::new)));
+        }
+        if (settings.neverRemoves()) {
+            config = config.without(NodeOptions.REMOVE_AFTER);
+        }
+        isListenFromSettings |= settings.find(NodeSetting.LISTEN).isPresent();
+        return this;
+    }
 
     /**
      * Sets the name of the cluster. Nodes with different cluster names reject each other's connections. Default
@@ -99,12 +146,17 @@ public final class WhorlBuilder {
      * this node's own. Nodes that bootstrap a cluster together must list the same first address. By default there are
      * none, and the node bootstraps a new cluster.
      *
-     * @param addresses addresses of the form {@code host:port} or {@code [ipv6]:port}
+     * @param addresses addresses of the form {@code host:port} or {@code [ipv6]:port}. One string may hold several,
+     *     separated by commas
      */
     public WhorlBuilder contactPoints(String... addresses) {
         List<Address> parsed = new ArrayList<>();
-        for (String text : addresses) {
-            Objects.requireNonNull(text, "contactPoints");
+        List<String> texts = Stream.of(addresses)
+                .flatMap(list ->
+                        Stream.of(Objects.requireNonNull(list, "contactPoints").split(",", -1)))
+                .map(String::strip)
+                .toList();
+        for (String text : texts) {
             Address address;
             try {
                 address = Address.parse(text);
@@ -402,7 +454,11 @@ public final class WhorlBuilder {
                 "the set of node-only options",
                 nodeOnly,
                 "none, since connect() creates a client; use start() for a node");
-        return ConnectedClient.open(config.withIfPresent(HostOptions.TLS, tls.map(Tls::settings)));
+        try {
+            return ConnectedClient.open(config.withIfPresent(HostOptions.TLS, tls.map(Tls::settings)));
+        } catch (LinkageError e) {
+            throw RequiredLibrary.explain(e);
+        }
     }
 
     private <T> WhorlBuilder set(ConfigOption<T> option, T value) {
@@ -422,10 +478,13 @@ public final class WhorlBuilder {
     }
 
     /** Checks the options against each other, and returns the complete configuration of a node. */
-    private Config nodeConfig() {
+    Config nodeConfig() {
         String clusterName = config.get(NodeOptions.CLUSTER_NAME);
         Optional<Address> listen = config.find(HostOptions.LISTEN);
         Optional<Address> advertise = config.find(NodeOptions.ADVERTISE);
+        if (advertise.isEmpty() && isListenFromSettings) {
+            advertise = NodeSettings.defaultAdvertise(listen.orElseThrow(), "whorl.advertise");
+        }
         List<Address> contactPoints = config.get(NodeOptions.CONTACT_POINTS);
         int foundingNodes = NodeOptions.foundingNodes(config);
         boolean copiesItself =
@@ -455,6 +514,7 @@ public final class WhorlBuilder {
         NodeMemory memory = config.find(HostOptions.MEMORY)
                 .orElseGet(() -> MemoryBudget.defaultBudget().memory());
         return config.with(HostOptions.MEMORY, memory)
+                .withIfPresent(NodeOptions.ADVERTISE, advertise)
                 .withIfPresent(HostOptions.ACCESS, accessFile)
                 .withIfPresent(
                         HostOptions.TLS,

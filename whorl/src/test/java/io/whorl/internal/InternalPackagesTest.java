@@ -22,7 +22,7 @@ class InternalPackagesTest {
      * A package may import the packages of earlier levels. The empty name stands for {@code io.whorl.internal} itself.
      */
     private static final List<List<String>> LEVELS = List.of(
-            List.of("platform"),
+            List.of("platform", "settings"),
             List.of("lane", "flight"),
             List.of("call"),
             List.of(""),

@@ -39,6 +39,13 @@ public final class Config {
         return value.map(present -> with(option, present)).orElse(this);
     }
 
+    /** Returns a copy in which the option is not set. */
+    public Config without(ConfigOption<?> option) {
+        Map<ConfigOption<?>, Object> copy = new LinkedHashMap<>(values);
+        copy.remove(option);
+        return new Config(copy);
+    }
+
     /**
      * Returns the option's value, or its default.
      *

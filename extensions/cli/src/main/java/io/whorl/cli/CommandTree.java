@@ -1,11 +1,11 @@
 package io.whorl.cli;
 
 import io.whorl.cli.command.ExitCodeHandler;
-import io.whorl.cli.command.OptionText;
 import io.whorl.cli.command.PrivateKeyRedactor;
 import io.whorl.cli.command.Terminal;
 import io.whorl.cli.command.UsageErrorHandler;
 import io.whorl.cli.command.UserEnvironment;
+import io.whorl.internal.settings.OptionText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +68,7 @@ public final class CommandTree {
 
     private static Path toPath(String argument, UserEnvironment environment) {
         try {
-            return OptionText.ofArgument(argument).toPath(environment);
+            return OptionText.ofArgument(argument).toPath(environment.home());
         } catch (IllegalArgumentException e) {
             throw new CommandLine.TypeConversionException(e.getMessage());
         }

@@ -4,6 +4,7 @@ import io.whorl.WhorlClient;
 import io.whorl.cli.command.ClusterCommand;
 import io.whorl.cli.command.StopSignal;
 import io.whorl.console.Console;
+import io.whorl.internal.settings.OptionValue;
 import java.net.URI;
 import java.util.List;
 import picocli.CommandLine.Command;

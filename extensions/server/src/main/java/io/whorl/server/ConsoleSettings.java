@@ -5,6 +5,7 @@ import io.whorl.cli.command.CommandFailedException;
 import io.whorl.cli.command.ExitCodeHandler;
 import io.whorl.console.Console;
 import io.whorl.core.ring.Address;
+import io.whorl.internal.settings.OptionValue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -4,6 +4,7 @@ import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.WhorlClient;
 import io.whorl.api.StartFailedException;
+import io.whorl.internal.settings.OptionValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

@@ -9,6 +9,7 @@ import io.whorl.cli.command.ExitCodeHandler;
 import io.whorl.cli.command.PrintingCommand;
 import io.whorl.cli.command.StopSignal;
 import io.whorl.console.Console;
+import io.whorl.internal.settings.OptionValue;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;

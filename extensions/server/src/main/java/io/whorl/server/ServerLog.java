@@ -1,5 +1,6 @@
 package io.whorl.server;
 
+import io.whorl.internal.settings.OptionValue;
 import java.util.Locale;
 import java.util.Optional;
 

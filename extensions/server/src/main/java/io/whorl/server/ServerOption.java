@@ -1,39 +1,42 @@
 package io.whorl.server;
 
+import io.whorl.internal.settings.NodeSetting;
+import io.whorl.internal.settings.SettingNames;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The options of {@code whorl serve}. The last name of each option is that of its Spring property, if it has one. */
 enum ServerOption {
-    LISTEN("HOST:PORT", "The address for other nodes and for clients. Default: 127.0.0.1:7701.", "listen"),
+    LISTEN("HOST:PORT", "The address for other nodes and for clients. Default: 127.0.0.1:7701.", NodeSetting.LISTEN),
     ADVERTISE(
             "HOST:PORT",
             "The address at which others reach this node. Default: the listen address, or the host's name for 0.0.0.0.",
-            "advertise"),
+            NodeSetting.ADVERTISE),
     CONTACT_POINTS(
             "ADDRESSES",
             "Some or all nodes of the cluster, separated by commas. Default: bootstrap a cluster alone.",
-            "contact-points"),
-    CLUSTER("NAME", "The cluster's name. Default: whorl.", "cluster", "cluster-name"),
-    DATA("DIRECTORY", "The data directory. Default: keep the data in memory.", "data", "data-directory"),
-    ZONE("NAME", "The node's failure domain, such as a rack.", "zone"),
-    WEIGHT("N", "The node's share of the data. Default: 1.", "weight"),
-    TLS("FILE", "A PEM file with the private key, the certificate and the CA certificate. Default: no TLS.", "tls"),
-    TLS_KEY("FILE", "The private key, if it is not in the file of --tls.", "tls-key"),
-    TLS_AUTHORITIES("FILE", "The CA certificates, if they are not in the file of --tls.", "tls-authorities"),
+            NodeSetting.CONTACT_POINTS),
+    CLUSTER("NAME", "The cluster's name. Default: whorl.", NodeSetting.CLUSTER),
+    DATA("DIRECTORY", "The data directory. Default: keep the data in memory.", NodeSetting.DATA),
+    ZONE("NAME", "The node's failure domain, such as a rack.", NodeSetting.ZONE),
+    WEIGHT("N", "The node's share of the data. Default: 1.", NodeSetting.WEIGHT),
+    TLS(
+            "FILE",
+            "A PEM file with the private key, the certificate and the CA certificate. Default: no TLS.",
+            NodeSetting.TLS),
+    TLS_KEY("FILE", "The private key, if it is not in the file of --tls.", NodeSetting.TLS_KEY),
+    TLS_AUTHORITIES("FILE", "The CA certificates, if they are not in the file of --tls.", NodeSetting.TLS_AUTHORITIES),
     MEMBERS(
             "NAMES",
             "The names in the members' certificates, separated by commas. Default: any name.",
-            "members",
-            "tls-members"),
+            NodeSetting.MEMBERS),
     ACCEPTING_PLAIN(
             ServerOption.SWITCH,
             "Also accept connections without TLS, while a running cluster changes over.",
-            "tls-accepting-plain"),
-    ACCESS("FILE", "The rights of clients without a member's certificate. Requires --members.", "access"),
+            NodeSetting.ACCEPTING_PLAIN),
+    ACCESS("FILE", "The rights of clients without a member's certificate. Requires --members.", NodeSetting.ACCESS),
     CONSOLE(
             "HOST:PORT",
             "Serve the console at this address; without an address, on any free port of 127.0.0.1.",
@@ -46,32 +49,34 @@ enum ServerOption {
     FOUNDING_NODES(
             "N",
             "How many nodes bootstrap a cluster together. Default: the number of contact points.",
-            "founding-nodes"),
-    PARTITIONS("N", "The number of partitions of a cluster that is bootstrapped. Default: 256.", "partitions"),
+            NodeSetting.FOUNDING_NODES),
+    PARTITIONS(
+            "N", "The number of partitions of a cluster that is bootstrapped. Default: 256.", NodeSetting.PARTITIONS),
     MEMORY(
             "SIZE",
             "Memory for caches and buffers, such as 1GB. Default: up to a quarter of the machine's or container's memory.",
-            "memory"),
-    LANES("N", "The number of single-threaded executors. Default: by the number of processors.", "lanes"),
-    MAX_VALUE_SIZE("SIZE", "The limit for values written through this node. Default: 1MB.", "max-value-size"),
-    REQUEST_TIMEOUT("TIME", "The timeout of this node's own requests. Default: 5s.", "request-timeout"),
-    START_TIMEOUT("TIME", "How long to wait for the cluster at startup. Default: 2m.", "start-timeout"),
-    HINT_BYTES("SIZE", "The limit for all hints on this node. Default: 1GB.", "hint-bytes"),
-    HINT_BYTES_PER_TARGET("SIZE", "The limit for the hints of one member. Default: 256MB.", "hint-bytes-per-target"),
-    MOVES_AT_ONCE("N", "How many slots move to or from this node at a time. Default: 32.", "moves-at-once"),
+            NodeSetting.MEMORY),
+    LANES("N", "The number of single-threaded executors. Default: by the number of processors.", NodeSetting.LANES),
+    MAX_VALUE_SIZE("SIZE", "The limit for values written through this node. Default: 1MB.", NodeSetting.MAX_VALUE_SIZE),
+    REQUEST_TIMEOUT("TIME", "The timeout of this node's own requests. Default: 5s.", NodeSetting.REQUEST_TIMEOUT),
+    START_TIMEOUT("TIME", "How long to wait for the cluster at startup. Default: 2m.", NodeSetting.START_TIMEOUT),
+    HINT_BYTES("SIZE", "The limit for all hints on this node. Default: 1GB.", NodeSetting.HINT_BYTES),
+    HINT_BYTES_PER_TARGET(
+            "SIZE", "The limit for the hints of one member. Default: 256MB.", NodeSetting.HINT_BYTES_PER_TARGET),
+    MOVES_AT_ONCE("N", "How many slots move to or from this node at a time. Default: 32.", NodeSetting.MOVES_AT_ONCE),
     MOVE_BANDWIDTH(
             "SIZE",
             "The data per second for moves and repair, unless 'whorl bandwidth' sets a limit. Default: 256MB.",
-            "move-bandwidth"),
-    EXCLUDE_AFTER("TIME", "How long a move waits for a dead source node. Default: 30s.", "exclude-after"),
-    REMOVE_AFTER("TIME", "Remove members that have been dead for this long. Default: never.", "remove-after"),
+            NodeSetting.MOVE_BANDWIDTH),
+    EXCLUDE_AFTER("TIME", "How long a move waits for a dead source node. Default: 30s.", NodeSetting.EXCLUDE_AFTER),
+    REMOVE_AFTER("TIME", "Remove members that have been dead for this long. Default: never.", NodeSetting.REMOVE_AFTER),
     EPHEMERAL(
             ServerOption.SWITCH,
             "This instance will not come back: on SIGTERM, it hands over its data and leaves.",
-            "ephemeral"),
-    LEAVE_TIMEOUT("TIME", "How long an ephemeral node hands over its data. Default: 20s.", "leave-timeout"),
-    REPLACES("NODE", "The id of a permanently lost member that this node replaces.", "replaces"),
-    COPY_OF("NAME", "The cluster from which the data directory was copied.", "copy-of"),
+            NodeSetting.EPHEMERAL),
+    LEAVE_TIMEOUT("TIME", "How long an ephemeral node hands over its data. Default: 20s.", NodeSetting.LEAVE_TIMEOUT),
+    REPLACES("NODE", "The id of a permanently lost member that this node replaces.", NodeSetting.REPLACES),
+    COPY_OF("NAME", "The cluster from which the data directory was copied.", NodeSetting.COPY_OF),
     READY_FILE(
             "FILE", "An empty file to create once the next node may be stopped, for a readiness probe.", "ready-file"),
     RESTART_PATIENCE("TIME", "Create the ready file after this time at the latest. Default: 2m.", "restart-patience"),
@@ -83,27 +88,39 @@ enum ServerOption {
     private final String label;
     private final String description;
     private final List<String> names;
+    private final Optional<NodeSetting> setting;
 
-    ServerOption(String label, String description, String... names) {
-        this.label = label;
-        this.description = description;
-        this.names = List.of(names);
+    /** Creates an option of the server's process. */
+    ServerOption(String label, String description, String name) {
+        this(label, description, List.of(name), Optional.empty());
     }
 
-    /**
-     * Returns the option for the name of a property or an environment variable. As in Spring Boot, case and separators
-     * do not matter: {@code contact-points}, {@code whorl.contactPoints} and {@code WHORL_CONTACT_POINTS} are the same.
-     */
+    /** Creates an option of the server's node. */
+    ServerOption(String label, String description, NodeSetting setting) {
+        this(label, description, setting.names(), Optional.of(setting));
+    }
+
+    ServerOption(String label, String description, List<String> names, Optional<NodeSetting> setting) {
+        this.label = label;
+        this.description = description;
+        this.names = names;
+        this.setting = setting;
+    }
+
+    /** Returns the option for the name of a property or an environment variable. */
     static Optional<ServerOption> named(String name) {
-        String wanted = normalize(name.replaceFirst("(?i)^whorl[._]", ""));
         return Stream.of(values())
-                .filter(option ->
-                        option.names.stream().map(ServerOption::normalize).anyMatch(wanted::equals))
+                .filter(option -> SettingNames.isAmong(name, option.names))
                 .findFirst();
     }
 
-    private static String normalize(String name) {
-        return name.replaceAll("[-._]", "").toLowerCase(Locale.ROOT);
+    /** See {@link SettingNames#suggestion}. */
+    static String suggestion(String unknown) {
+        return SettingNames.suggestion(unknown, Stream.of(values()).flatMap(option -> option.names.stream()));
+    }
+
+    Optional<NodeSetting> setting() {
+        return setting;
     }
 
     String flag() {

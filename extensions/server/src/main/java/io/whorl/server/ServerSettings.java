@@ -1,8 +1,12 @@
 package io.whorl.server;
 
 import io.whorl.cli.command.OptionFile;
-import io.whorl.cli.command.OptionText;
 import io.whorl.cli.command.UserEnvironment;
+import io.whorl.internal.settings.NodeSetting;
+import io.whorl.internal.settings.NodeSettings;
+import io.whorl.internal.settings.OptionText;
+import io.whorl.internal.settings.OptionValue;
+import io.whorl.internal.settings.SettingNames;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,10 +22,6 @@ import picocli.CommandLine.ParseResult;
 /** The options of one server. A flag overrides an environment variable, which overrides the configuration file. */
 final class ServerSettings {
     private static final String CONFIG_VARIABLE = "WHORL_CONFIG";
-
-    /** The variables for the client's commands, and those that Kubernetes defines for a service named whorl. */
-    private static final Pattern FOREIGN_VARIABLE =
-            Pattern.compile("WHORL_(AT|LOCAL|CONFIG|(\\w+_)?(SERVICE_HOST|SERVICE_PORT\\w*|PORT(_\\d+_\\w+)?))");
 
     private static final Pattern PROPERTY_NAME = Pattern.compile("[a-zA-Z._-]{1,40}");
 
@@ -51,6 +51,13 @@ final class ServerSettings {
 
     Optional<OptionValue> find(ServerOption option) {
         return Optional.ofNullable(values.get(option));
+    }
+
+    /** Returns the options that configure the node. */
+    NodeSettings ofNode() {
+        Map<NodeSetting, OptionValue> ofNode = new EnumMap<>(NodeSetting.class);
+        values.forEach((option, value) -> option.setting().ifPresent(setting -> ofNode.put(setting, value)));
+        return new NodeSettings(ofNode);
     }
 
     boolean has(ServerOption option) {
@@ -83,54 +90,42 @@ final class ServerSettings {
             // If the file is a private key by mistake, its lines are parsed as names, and must not be repeated.
             ServerOption option = ServerOption.named(name)
                     .orElseThrow(() -> new IllegalArgumentException(file + " has an unknown option"
-                            + (PROPERTY_NAME.matcher(name).matches() ? " '" + name + "'" : "")
+                            + (PROPERTY_NAME.matcher(name).matches()
+                                    ? " '" + name + "' (" + ServerOption.suggestion(name) + ")"
+                                    : "")
                             + "; expected lines such as listen=10.0.0.1:7701, with the names that 'whorl help serve'"
                             + " lists"));
-            add(found, option, line(name + " in " + file, lines.get(name)));
+            line(name + " in " + file, lines.get(name)).addTo(found, option);
         }
         values.putAll(found);
     }
 
     private OptionValue line(String origin, String text) {
-        return new OptionValue(origin, OptionText.ofLine(text), environment);
+        return new OptionValue(origin, OptionText.ofLine(text), environment.home());
     }
 
     private void readEnvironment() {
         Map<ServerOption, OptionValue> found = new EnumMap<>(ServerOption.class);
         new TreeMap<>(environment.variables()).forEach((name, text) -> {
-            if (name.startsWith("WHORL_") && !FOREIGN_VARIABLE.matcher(name).matches()) {
+            if (SettingNames.isVariable(name) && SettingNames.isForNode(name)) {
                 ServerOption.named(name)
                         .ifPresentOrElse(
-                                option -> add(found, option, line(name, text)), () -> unknownVariables.add(name));
+                                option -> line(name, text).addTo(found, option), () -> unknownVariables.add(name));
             }
         });
         values.putAll(found);
     }
 
     private void readFlags(ParseResult flags) {
+        Map<ServerOption, OptionValue> found = new EnumMap<>(ServerOption.class);
         for (ServerOption option : ServerOption.values()) {
             OptionSpec flag = flags.matchedOption(option.flag());
             if (flag != null) {
                 Object value = flag.getValue();
                 OptionText argument = OptionText.ofArgument(value.toString());
-                values.put(option, requireText(new OptionValue(option.flag(), argument, environment)));
+                new OptionValue(option.flag(), argument, environment.home()).addTo(found, option);
             }
         }
-    }
-
-    private static void add(Map<ServerOption, OptionValue> source, ServerOption option, OptionValue value) {
-        OptionValue other = source.put(option, requireText(value));
-        if (other != null && !other.text().equals(value.text())) {
-            throw new IllegalArgumentException(
-                    other.origin() + " and " + value.origin() + " are the same option, but differ; remove one");
-        }
-    }
-
-    /** An empty value usually comes from an undefined variable. Ignoring it could turn off TLS or the data directory. */
-    private static OptionValue requireText(OptionValue value) {
-        if (value.text().isBlank()) {
-            throw new IllegalArgumentException(value.origin() + " is empty; give it a value, or leave it out");
-        }
-        return value;
+        values.putAll(found);
     }
 }

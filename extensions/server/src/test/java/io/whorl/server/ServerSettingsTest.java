@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.cli.command.CommandFailedException;
 import io.whorl.cli.command.UserEnvironment;
+import io.whorl.internal.settings.OptionValue;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -136,7 +137,7 @@ class ServerSettingsTest {
     void a_typo_is_an_error_in_the_file_and_a_warning_in_the_environment() throws IOException {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> read("tsl=node.pem", Map.of()))
-                .withMessageContaining("unknown option 'tsl'");
+                .withMessageContaining("unknown option 'tsl' (the nearest known name is tls)");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> read("data=a\ndata-directory=b", Map.of()))
                 .withMessageContaining("are the same option");
@@ -144,7 +145,8 @@ class ServerSettingsTest {
                 Map.of("WHORL_TSL", "x", "WHORL_SERVICE_HOST", "x", "WHORL_PORT_7701_TCP_ADDR", "x", "WHORL_AT", "x");
 
         assertThat(new NodeConfiguration(read("data=here", environment)).warnings())
-                .containsExactly("WHORL_TSL is not an option of 'whorl serve', and is ignored");
+                .containsExactly(
+                        "WHORL_TSL is not an option of 'whorl serve', and is ignored; the nearest known name is WHORL_TLS");
     }
 
     @Test

@@ -133,7 +133,7 @@ class WhorlAutoConfigurationTest {
                         Modifier.isPublic(method.getModifiers()) && method.getReturnType() == WhorlBuilder.class)
                 .map(Method::getName)
                 .toList();
-        List<String> code = List.of("callbackExecutor", "threadFactory");
+        List<String> code = List.of("callbackExecutor", "threadFactory", "settings");
 
         assertThat(Arrays.stream(WhorlProperties.class.getRecordComponents()).map(RecordComponent::getName))
                 .containsAll(options.stream()

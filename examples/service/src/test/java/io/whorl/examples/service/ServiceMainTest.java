@@ -74,11 +74,11 @@ class ServiceMainTest {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log-" + instance).toFile());
         Map<String, String> settings = command.environment();
-        settings.keySet().removeIf(name -> name.startsWith("NOTES_"));
-        settings.put("NOTES_NODE_PORT", String.valueOf(nodePorts.port(instance)));
+        settings.keySet().removeIf(name -> name.startsWith("NOTES_") || name.startsWith("WHORL_"));
+        settings.put("WHORL_LISTEN", nodePorts.address(instance));
         settings.put("NOTES_HTTP_PORT", String.valueOf(httpPorts.port(instance)));
-        settings.put("NOTES_CONTACT_POINTS", nodePorts.address(0));
-        settings.put("NOTES_EPHEMERAL", "true");
+        settings.put("WHORL_CONTACT_POINTS", nodePorts.address(0));
+        settings.put("WHORL_EPHEMERAL", "true");
         Process process = command.start();
         processes.add(process);
         await().untilAsserted(() -> assertThat(log(instance)).contains("Ready at"));

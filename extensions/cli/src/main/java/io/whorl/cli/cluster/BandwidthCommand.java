@@ -2,7 +2,7 @@ package io.whorl.cli.cluster;
 
 import io.whorl.WhorlClient;
 import io.whorl.cli.command.ClusterCommand;
-import io.whorl.cli.command.Quantities;
+import io.whorl.internal.settings.Quantities;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;

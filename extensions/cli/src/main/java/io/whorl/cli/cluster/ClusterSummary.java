@@ -2,9 +2,9 @@ package io.whorl.cli.cluster;
 
 import io.whorl.api.MoveProgress;
 import io.whorl.api.NodeStatus;
-import io.whorl.cli.command.Quantities;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.internal.CountedNoun;
+import io.whorl.internal.settings.Quantities;
 import io.whorl.internal.status.ZoneHealth;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -7,6 +7,7 @@ import io.whorl.WhorlClient;
 import io.whorl.api.DurationText;
 import io.whorl.api.StartFailedException;
 import io.whorl.cli.command.ExitCodeHandler.CommandRejectedException;
+import io.whorl.internal.settings.OptionText;
 import io.whorl.transport.tls.TlsException;
 import java.io.File;
 import java.nio.file.Path;
@@ -176,7 +177,7 @@ final class ConnectionOptions {
 
     private Path certificateFile(OptionText name, UserEnvironment environment) {
         try {
-            return name.toPath(environment);
+            return name.toPath(environment.home());
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException((isSpare ? "--to-tls: " : "--tls: ") + e.getMessage(), e);
         }

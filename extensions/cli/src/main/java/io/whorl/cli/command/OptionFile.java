@@ -1,5 +1,6 @@
 package io.whorl.cli.command;
 
+import io.whorl.internal.settings.OptionText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

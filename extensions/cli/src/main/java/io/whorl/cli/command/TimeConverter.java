@@ -1,5 +1,6 @@
 package io.whorl.cli.command;
 
+import io.whorl.internal.settings.Quantities;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

@@ -1,13 +1,11 @@
 package io.whorl.cli.command;
 
-import java.io.File;
+import io.whorl.internal.settings.FileNames;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * What a command learns from its user's session.
@@ -25,13 +23,13 @@ public record UserEnvironment(Map<String, String> variables, String accountHome)
     }
 
     /** Returns the name of the directory for which {@code ~} stands. */
-    Optional<String> home() {
-        return homes().stream().findFirst();
+    public Optional<String> home() {
+        return FileNames.homes(variables, accountHome).findFirst();
     }
 
     /** Looks for a file in {@code HOME}, and then in the account's home directory. */
     Optional<Path> findInHome(String fileName) {
-        return homes().stream()
+        return FileNames.homes(variables, accountHome)
                 .flatMap(home -> resolve(home, fileName).stream())
                 .filter(Files::exists)
                 .findFirst();
@@ -43,11 +41,5 @@ public record UserEnvironment(Map<String, String> variables, String accountHome)
         } catch (InvalidPathException notTextInThisLocale) {
             return Optional.empty();
         }
-    }
-
-    private List<String> homes() {
-        return Stream.of(variables.getOrDefault("HOME", ""), accountHome)
-                .filter(home -> new File(home).isAbsolute())
-                .toList();
     }
 }

@@ -1,7 +1,7 @@
 package io.whorl.cli.data;
 
 import io.whorl.api.BucketOptions;
-import io.whorl.cli.command.Quantities;
+import io.whorl.internal.settings.Quantities;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.ITypeConverter;

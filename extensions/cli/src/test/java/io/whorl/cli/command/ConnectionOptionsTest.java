@@ -78,7 +78,7 @@ class ConnectionOptionsTest {
     @Test
     void a_path_keeps_its_backslashes() {
         for (String path : List.of("C:\\temp\\new\\ops.pem", "C:\\users\\ops.pem", "\\\\files\\certs\\ops.pem")) {
-            assertThat(file("tls", path).fileName("tls", null).orElseThrow().toPath(UserEnvironment.NONE))
+            assertThat(file("tls", path).fileName("tls", null).orElseThrow().toPath(UserEnvironment.NONE.home()))
                     .isEqualTo(Path.of(path));
         }
         assertThat(file("members", "SHOP\\node").text("members", null)).contains("SHOP\\node");
@@ -89,7 +89,7 @@ class ConnectionOptionsTest {
         Path certificate = Files.createFile(home.resolve("a=b.pem"));
         String escaped = certificate.toString().replace("\\", "\\\\").replace("=", "\\=");
 
-        assertThat(file("tls", escaped).fileName("tls", null).orElseThrow().toPath(UserEnvironment.NONE))
+        assertThat(file("tls", escaped).fileName("tls", null).orElseThrow().toPath(UserEnvironment.NONE.home()))
                 .isEqualTo(certificate);
         assertThat(file("at", "shop-1\\:7701").text("at", null)).contains("shop-1:7701");
         assertThat(file("members", "SHOP\\\\node").text("members", null)).contains("SHOP\\node");

@@ -1,4 +1,4 @@
-package io.whorl.cli.command;
+package io.whorl.internal.settings;
 
 import java.io.File;
 import java.io.IOException;
@@ -64,13 +64,14 @@ public record OptionText(String literal, String text) {
     /**
      * Returns the file that the value names.
      *
+     * @param home the directory for which {@code ~} stands
      * @throws IllegalArgumentException if the name is invalid or ambiguous. The message does not say which option it is
      */
-    public Path toPath(UserEnvironment environment) {
+    public Path toPath(Optional<String> home) {
         Optional<Path> literalFile = literalFile();
         Path meant;
         try {
-            meant = FileNames.toPath(expand(environment));
+            meant = FileNames.toPath(expand(home));
         } catch (IllegalArgumentException e) {
             return literalFile.orElseThrow(() -> e);
         }
@@ -94,7 +95,7 @@ public record OptionText(String literal, String text) {
         return validPath(literal).filter(OptionText::hasContent);
     }
 
-    private String expand(UserEnvironment environment) {
+    private String expand(Optional<String> home) {
         if (text.isEmpty() && !literal.isEmpty()) {
             throw new IllegalArgumentException("the name is empty");
         }
@@ -102,7 +103,7 @@ public record OptionText(String literal, String text) {
             throw new IllegalArgumentException(
                     "a quote is not part of a pair; put straight quotes around the whole" + " name, or leave them out");
         }
-        String name = text.startsWith("~") ? expandTilde(environment) : text;
+        String name = text.startsWith("~") ? expandTilde(home) : text;
         Matcher variable = VARIABLE.matcher(name);
         if (variable.find() && !existsUpTo(name, variable.end())) {
             throw new IllegalArgumentException(
@@ -111,12 +112,10 @@ public record OptionText(String literal, String text) {
         return name;
     }
 
-    private String expandTilde(UserEnvironment environment) {
+    private String expandTilde(Optional<String> home) {
         if (endOfElement(text, 0) == 1) {
-            return environment
-                            .home()
-                            .orElseThrow(() -> new IllegalArgumentException(
-                                    "~ stands for the home directory, but HOME is not set; write the path in full"))
+            return home.orElseThrow(() -> new IllegalArgumentException(
+                            "~ stands for the home directory, but HOME is not set; write the path in full"))
                     + text.substring(1);
         }
         if (existsUpTo(text, 0)) {

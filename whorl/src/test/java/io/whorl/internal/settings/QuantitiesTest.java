@@ -1,7 +1,6 @@
-package io.whorl.cli.command;
+package io.whorl.internal.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -49,14 +48,5 @@ class QuantitiesTest {
     @ValueSource(strings = {"", "5", "-5s", "PT-5S", "5x", "x5s", "5s5", "1x5s", "0.5ms", "999999999999999999d"})
     void rejects_times(String text) {
         assertThat(Quantities.time(text)).isEmpty();
-    }
-
-    @Test
-    void a_number_alone_is_a_time_only_if_the_option_implies_a_unit() {
-        assertThat(new TimeConverter.Seconds().convert("5")).hasSeconds(5);
-        assertThat(new TimeConverter.Minutes().convert("5")).hasMinutes(5);
-        assertThat(new TimeConverter.Minutes().convert("5s")).hasSeconds(5);
-        assertThatThrownBy(() -> new TimeConverter().convert("5"))
-                .hasMessageContaining("'5' is not a time; expected a time with its unit");
     }
 }

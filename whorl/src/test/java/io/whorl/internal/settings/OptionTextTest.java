@@ -1,4 +1,4 @@
-package io.whorl.cli.command;
+package io.whorl.internal.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
@@ -17,7 +17,8 @@ class OptionTextTest {
     private Path home;
 
     private Path path(String line) {
-        return OptionText.ofLine(line).toPath(new UserEnvironment(Map.of("HOME", home.toString()), "?"));
+        return OptionText.ofLine(line)
+                .toPath(FileNames.homes(Map.of("HOME", home.toString()), "?").findFirst());
     }
 
     private Path directoryWithData(String name) throws IOException {
@@ -55,7 +56,8 @@ class OptionTextTest {
         assertThat(path("\"~/store\" # large")).isEqualTo(home.resolve("store"));
         assertThat(path("./~/store")).isEqualTo(Path.of("./~/store"));
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> OptionText.ofLine("~/store").toPath(new UserEnvironment(Map.of(), "?")))
+                .isThrownBy(() -> OptionText.ofLine("~/store")
+                        .toPath(FileNames.homes(Map.of(), "?").findFirst()))
                 .withMessageContaining("HOME is not set");
     }
 

@@ -1,32 +1,31 @@
-package io.whorl.server;
+package io.whorl.internal.settings;
 
-import io.whorl.cli.command.OptionText;
-import io.whorl.cli.command.Quantities;
-import io.whorl.cli.command.UserEnvironment;
 import io.whorl.core.ring.Address;
 import io.whorl.transport.tls.SecretRedactor;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * The text of one option. Each conversion throws an {@link IllegalArgumentException} that names the text's origin.
  *
  * @param origin the flag, the environment variable, or the property and its file
- * @param environment supplies the home directory for a path
+ * @param home the directory for which {@code ~} stands in a path
  */
-record OptionValue(String origin, OptionText written, UserEnvironment environment) {
-    static final String LOOPBACK = "127.0.0.1";
+public record OptionValue(String origin, OptionText written, Optional<String> home) {
+    public static final String LOOPBACK = "127.0.0.1";
 
     /** Creates the value of a flag that is not a path. */
-    OptionValue(String flag, String argument) {
-        this(flag, OptionText.ofArgument(argument), UserEnvironment.NONE);
+    public OptionValue(String flag, String argument) {
+        this(flag, OptionText.ofArgument(argument), Optional.empty());
     }
 
-    String text() {
+    public String text() {
         return written.text();
     }
 
-    int asInt() {
+    public int asInt() {
         try {
             return Integer.parseInt(text());
         } catch (NumberFormatException e) {
@@ -34,27 +33,27 @@ record OptionValue(String origin, OptionText written, UserEnvironment environmen
         }
     }
 
-    boolean asBoolean() {
+    public boolean asBoolean() {
         if (!text().matches("(?i)true|false")) {
             throw invalid("true or false");
         }
         return Boolean.parseBoolean(text());
     }
 
-    long asBytes() {
+    public long asBytes() {
         return Quantities.size(text()).orElseThrow(() -> invalid(Quantities.EXPECTED_SIZE));
     }
 
-    long asBytesPerSecond() {
+    public long asBytesPerSecond() {
         return Quantities.bandwidth(text()).orElseThrow(() -> invalid(Quantities.EXPECTED_BANDWIDTH));
     }
 
-    Duration asDuration() {
+    public Duration asDuration() {
         return Quantities.time(text()).orElseThrow(() -> invalid(Quantities.EXPECTED_TIME));
     }
 
     /** A port alone means that port on the loopback interface. */
-    Address asAddress() {
+    public Address asAddress() {
         try {
             return Address.parse(text().matches("\\d+") ? LOOPBACK + ":" + text() : text());
         } catch (IllegalArgumentException e) {
@@ -62,23 +61,38 @@ record OptionValue(String origin, OptionText written, UserEnvironment environmen
         }
     }
 
-    Path asPath() {
+    public Path asPath() {
         if (SecretRedactor.looksLikeKey(text())) {
             throw invalid("the name of a file, not its content");
         }
         try {
-            return written.toPath(environment);
+            return written.toPath(home);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(origin + " was '" + text() + "': " + e.getMessage(), e);
         }
     }
 
-    String[] asList() {
+    public String[] asList() {
         return text().split("\\s*,\\s*");
     }
 
-    IllegalArgumentException invalid(String expected) {
+    public IllegalArgumentException invalid(String expected) {
         return new IllegalArgumentException(
                 origin + " was '" + SecretRedactor.redact(text()) + "'; expected " + expected);
+    }
+
+    /**
+     * Records this value of an option, unless it is empty or contradicts another value from the same source. An empty value
+     * usually comes from an undefined variable. Ignoring it could turn off TLS or the data directory.
+     */
+    public <O> void addTo(Map<O, OptionValue> source, O option) {
+        if (text().isBlank()) {
+            throw new IllegalArgumentException(origin + " is empty; give it a value, or leave it out");
+        }
+        OptionValue other = source.put(option, this);
+        if (other != null && !other.text().equals(text())) {
+            throw new IllegalArgumentException(
+                    other.origin() + " and " + origin + " are the same option, but differ; remove one");
+        }
     }
 }

@@ -1,4 +1,4 @@
-package io.whorl.cli.command;
+package io.whorl.internal.settings;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -11,7 +11,7 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Parses the sizes and times in the options of all commands. Each method returns empty if the text is invalid. */
+/** Parses the sizes and times in settings and in the options of commands. Each method returns empty if the text is invalid. */
 public final class Quantities {
     public static final String EXPECTED_SIZE = "a size such as 512KB, 256MB or 1GB";
     public static final String EXPECTED_BANDWIDTH = "a size per second, such as 50MB or 1GB/s";

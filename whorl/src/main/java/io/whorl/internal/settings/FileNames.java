@@ -1,9 +1,12 @@
-package io.whorl.cli.command;
+package io.whorl.internal.settings;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Converts the file names that an operator gives to paths. Java encodes them by the locale, and services and scheduled
@@ -37,6 +40,11 @@ public final class FileNames {
                     + " relative path would lead elsewhere; " + REMEDY);
         }
         return path;
+    }
+
+    /** Returns the user's home directories: that of the variable {@code HOME}, and then that of the account. */
+    public static Stream<String> homes(Map<String, String> variables, String accountHome) {
+        return Stream.of(variables.getOrDefault("HOME", ""), accountHome).filter(home -> new File(home).isAbsolute());
     }
 
     /**

@@ -1,0 +1,168 @@
+package io.whorl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.whorl.core.config.Config;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.ring.Address;
+import io.whorl.internal.HostOptions;
+import io.whorl.support.CapturedLog;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests {@link WhorlBuilder#settings}, without opening a socket. */
+class BuilderSettingsTest {
+    private static Config read(Map<?, ?>... sources) {
+        return Whorl.builder().settings(sources).nodeConfig();
+    }
+
+    private static String warnings(Map<?, ?> source) {
+        try (CapturedLog log = new CapturedLog()) {
+            read(source);
+            return log.text();
+        }
+    }
+
+    @Test
+    void a_later_map_overrides_an_earlier_one_which_overrides_the_code() {
+        Properties defaults = new Properties();
+        defaults.setProperty("whorl.requestTimeout", "2s");
+        Properties file = new Properties(defaults);
+        file.putAll(Map.of("\ufeffwhorl.zone", "file ", "whorl.cluster-name", "file", "whorl.weight", 3));
+        file.setProperty("whorl.max-in-memory-bytes", "2MB");
+
+        Config config = Whorl.builder()
+                .ephemeral(true)
+                .zone("code")
+                .removeAfter(Duration.ofHours(1))
+                .settings(file, Map.of("WHORL_CLUSTER", "variable", "WHORL_REMOVE_AFTER", "never"))
+                .nodeConfig();
+
+        assertThat(config.get(NodeOptions.EPHEMERAL)).isTrue();
+        assertThat(config.get(NodeOptions.ZONE)).isEqualTo("file");
+        assertThat(config.get(NodeOptions.WEIGHT)).isEqualTo(3);
+        assertThat(config.get(NodeOptions.CLUSTER_NAME)).isEqualTo("variable");
+        assertThat(config.get(HostOptions.REQUEST_TIMEOUT)).hasSeconds(2);
+        assertThat(config.get(HostOptions.MAX_IN_MEMORY_BYTES)).isEqualTo(2L << 20);
+        assertThat(config.find(NodeOptions.REMOVE_AFTER)).isEmpty();
+    }
+
+    @Test
+    void every_option_that_text_can_express_is_parsed() {
+        // This option accepts any text. The others show by a rejection that they are parsed.
+        assertThat(read(Map.of("whorl.copyOf", "shop")).find(HostOptions.COPY_OF))
+                .contains("shop");
+        assertThat(WhorlBuilder.class.getMethods())
+                .filteredOn(method -> method.getReturnType() == WhorlBuilder.class)
+                .extracting(method -> "whorl." + method.getName())
+                .filteredOn(name -> !name.matches("whorl.(settings|copyOf|callbackExecutor|threadFactory)"))
+                .isNotEmpty()
+                .allSatisfy(name -> assertThatIllegalArgumentException()
+                        .isThrownBy(() -> read(Map.of(name, "${UNDEFINED}")))
+                        .withMessageStartingWith(name)
+                        .withMessageContaining("${UNDEFINED}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "whorl.contact-point, whorl.contact-points",
+        "whorl.tsl, whorl.tls",
+        "whorl.ephermal, whorl.ephemeral",
+        "whorl.contacts, whorl.contact-points"
+    })
+    void rejects_an_unknown_property_with_the_nearest_known_name(String unknown, String nearest) {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(Map.of(unknown, "secret")))
+                .withMessage(unknown + " is not an option of Whorl's builder; the nearest known name is " + nearest);
+    }
+
+    @Test
+    void warns_of_an_unknown_variable_and_of_a_file_without_the_prefix() {
+        assertThat(warnings(Map.of("WHORL_CONTACTPOINT", "secret")))
+                .contains("WHORL_CONTACTPOINT is not an option", "WHORL_CONTACT_POINTS")
+                .doesNotContain("secret");
+        assertThat(warnings(Map.of("data", "here"))).contains("[data] are ignored", "whorl.data");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "WHORL_PORT",
+                "WHORL_SERVICE_HOST",
+                "WHORL_SERVICE_PORT_NODES",
+                "WHORL_PORT_7701_TCP",
+                "WHORL_NODES_PORT_7701_TCP_ADDR",
+                "MEMORY",
+                "whorl.testkit.waitSeconds"
+            })
+    void ignores_the_names_of_other_programs(String name) {
+        assertThat(warnings(Map.of(name, "tcp://service:7701"))).doesNotContain(name);
+    }
+
+    @Test
+    void rejects_empty_contradictory_and_incomplete_settings() {
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(Map.of("WHORL_TLS", "")))
+                .withMessageStartingWith("WHORL_TLS is empty");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(Map.of("WHORL_DATA", "a", "whorl.data-directory", "b")))
+                .withMessageContaining("are the same option");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(Map.of("WHORL_TLS_KEY", "key.pem")))
+                .withMessage("WHORL_TLS_KEY requires WHORL_TLS");
+    }
+
+    @Test
+    void another_certificate_keeps_the_restriction_of_the_members() {
+        WhorlBuilder builder = Whorl.builder()
+                .listen("shop-1", 1)
+                .tls(Tls.pem(Path.of("a.pem")).members("*.nodes"));
+
+        builder.settings(Map.of("WHORL_TLS", "b.pem"));
+        assertThat(builder.nodeConfig().get(HostOptions.TLS).members()).containsExactly("*.nodes");
+
+        builder.settings(Map.of("whorl.tls.members", "x, y"), Map.of("WHORL_TLS", "b.pem"));
+        assertThat(builder.nodeConfig().get(HostOptions.TLS).members()).containsExactly("x", "y");
+    }
+
+    @Test
+    void a_wildcard_advertises_the_host_name_unless_there_is_a_better_address() throws UnknownHostException {
+        Map<String, String> wildcard = Map.of("WHORL_LISTEN", "0.0.0.0:1");
+
+        assertThat(read(wildcard).find(NodeOptions.ADVERTISE))
+                .contains(new Address(InetAddress.getLocalHost().getHostName(), 1));
+        assertThat(Whorl.builder()
+                        .advertise("a", 2)
+                        .settings(wildcard)
+                        .nodeConfig()
+                        .find(NodeOptions.ADVERTISE))
+                .contains(new Address("a", 2));
+        assertThat(Whorl.builder()
+                        .settings(wildcard)
+                        .listen("a", 2)
+                        .nodeConfig()
+                        .find(NodeOptions.ADVERTISE))
+                .isEmpty();
+    }
+
+    @Test
+    void one_string_may_hold_several_contact_points() {
+        WhorlBuilder builder = Whorl.builder().listen("a", 1).contactPoints("a:1,b:2, [::1]:3", "d:4");
+
+        assertThat(builder.nodeConfig().get(NodeOptions.CONTACT_POINTS))
+                .map(Address::toString)
+                .containsExactly("a:1", "b:2", "[::1]:3", "d:4");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> builder.contactPoints(","))
+                .withMessageContaining("is not host:port");
+    }
+}
