@@ -6,6 +6,9 @@ import java.util.Optional;
 /**
  * Thrown when a {@link Codec} throws an exception or returns null. A write whose value could not be encoded was not
  * applied. If decoding fails after a write, the write was applied, and the message says so.
+ *
+ * <p>The message never shows the value. It repeats the reason that one of Whorl's codecs gives, and otherwise names the
+ * class of the codec's exception. That exception is the {@linkplain #getCause cause}, and its own message may quote the value.
  */
 public final class CodecException extends WhorlException {
     private static final long serialVersionUID = 1L;

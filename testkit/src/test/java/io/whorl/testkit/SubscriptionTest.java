@@ -152,7 +152,8 @@ class SubscriptionTest {
             world.sleep(Duration.ofSeconds(6));
 
             assertThat(skipped)
-                    .containsExactly("bad: the value codec could not decode a value of 1 bytes in bucket 'stock'");
+                    .containsExactly(
+                            "bad: the value codec could not decode a value of 1 bytes in bucket 'stock': expected 8 bytes of an int64, got 1");
             assertThat(values).containsExactly(Optional.of(1L));
         });
     }

@@ -160,8 +160,11 @@ public record Encoding<K, V>(String bucket, Codec<K> keys, Codec<V> values, int 
     }
 
     private CodecException failure(String role, String problem, Exception cause) {
+        String reason = cause == null ? "" : ": " + CodecFailureText.of(cause);
         return new CodecException(
-                Outcome.NOT_APPLIED, "the " + role + " codec " + problem + " in bucket '" + bucket + "'", cause);
+                Outcome.NOT_APPLIED,
+                "the " + role + " codec " + problem + " in bucket '" + bucket + "'" + reason,
+                cause);
     }
 
     /** Decodes the values of siblings, in the same order. */
