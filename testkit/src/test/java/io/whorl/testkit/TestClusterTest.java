@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.NodeClosedException;
@@ -183,5 +184,16 @@ class TestClusterTest {
                 .isThrownBy(() -> cluster.split(Set.of(0), Set.of(0, 1)))
                 .withMessageContaining("on both sides");
         assertThatIllegalArgumentException().isThrownBy(() -> TestCluster.of(0)).withMessageContaining("size must be");
+    }
+
+    @Test
+    void a_node_describes_itself() {
+        try (TestCluster single = TestCluster.start(1)) {
+            Whorl node = single.node(0);
+            assertThat(node).hasToString("Whorl[test, node %s at node-0:1]", node.nodeId());
+
+            single.stop(0);
+            assertThat(node.toString()).endsWith(", stopped]");
+        }
     }
 }

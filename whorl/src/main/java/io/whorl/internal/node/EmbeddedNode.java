@@ -491,6 +491,13 @@ public final class EmbeddedNode extends ClusterOperationsDelegate
         localLocks.renewBeforeSkip(skippedNanos);
     }
 
+    @Override
+    public String toString() {
+        String location = config.find(HostOptions.LISTEN).isPresent() ? " at " + address : "";
+        String phase = shutdown.reason() != null ? ", stopped" : "";
+        return "Whorl[" + config.get(NodeOptions.CLUSTER_NAME) + ", node " + node.id() + location + phase + "]";
+    }
+
     private WhorlException closedException() {
         return shutdown.closedException();
     }
