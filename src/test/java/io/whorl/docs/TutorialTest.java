@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.QuorumUnavailableException;
-import io.whorl.api.ReadOptions;
-import io.whorl.api.WriteOptions;
 import io.whorl.json.JsonCodec;
 import io.whorl.testkit.TestCluster;
 import java.time.Duration;
@@ -59,7 +57,7 @@ class TutorialTest {
 
         cluster.restart(2);
         cluster.awaitConvergence();
-        Bucket<String, Cart> ownReplica = carts(cluster, 2).with(ReadOptions.quorum(1));
+        Bucket<String, Cart> ownReplica = carts(cluster, 2).readQuorum(1);
         System.out.println("node 2 has caught up: " + ownReplica.get("alice").orElseThrow());
     }
 
@@ -74,7 +72,7 @@ class TutorialTest {
         } catch (QuorumUnavailableException e) {
             System.out.println("node 2 reaches " + e.reachable() + " of " + e.required() + " nodes: " + e.outcome());
         }
-        isolated.with(WriteOptions.quorum(1)).put("alice", Cart.of("book", "cup", "pen"));
+        isolated.writeQuorum(1).put("alice", Cart.of("book", "cup", "pen"));
 
         cluster.heal();
         cluster.awaitConvergence();
@@ -102,7 +100,7 @@ class TutorialTest {
     void a_network_partition_loses_no_item() {
         try (TestCluster cluster = TestCluster.start(3)) {
             Bucket<String, Cart> majority = carts(cluster, 0).resolvedBy(TutorialTest::union);
-            Bucket<String, Cart> isolated = carts(cluster, 2).with(WriteOptions.quorum(1));
+            Bucket<String, Cart> isolated = carts(cluster, 2).writeQuorum(1);
 
             cluster.isolate(2);
             majority.put("bob", Cart.of("lamp"));

@@ -117,6 +117,16 @@ public interface AsyncBucket<K, V> {
         return sync().local().async();
     }
 
+    /** See {@link Bucket#readQuorum}. */
+    default AsyncBucket<K, V> readQuorum(int quorum) {
+        return sync().readQuorum(quorum).async();
+    }
+
+    /** See {@link Bucket#writeQuorum}. */
+    default AsyncBucket<K, V> writeQuorum(int quorum) {
+        return sync().writeQuorum(quorum).async();
+    }
+
     /** See {@link Bucket#timeout}. */
     default AsyncBucket<K, V> timeout(Duration timeout) {
         return sync().timeout(timeout).async();

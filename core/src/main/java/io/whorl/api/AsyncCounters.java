@@ -38,6 +38,16 @@ public interface AsyncCounters<K> {
         return sync().local().async();
     }
 
+    /** See {@link Counters#readQuorum}. */
+    default AsyncCounters<K> readQuorum(int quorum) {
+        return sync().readQuorum(quorum).async();
+    }
+
+    /** See {@link Counters#writeQuorum}. */
+    default AsyncCounters<K> writeQuorum(int quorum) {
+        return sync().writeQuorum(quorum).async();
+    }
+
     /** See {@link Counters#timeout}. */
     default AsyncCounters<K> timeout(Duration timeout) {
         return sync().timeout(timeout).async();

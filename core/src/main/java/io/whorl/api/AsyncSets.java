@@ -52,6 +52,16 @@ public interface AsyncSets<K, E> {
         return sync().local().async();
     }
 
+    /** See {@link Sets#readQuorum}. */
+    default AsyncSets<K, E> readQuorum(int quorum) {
+        return sync().readQuorum(quorum).async();
+    }
+
+    /** See {@link Sets#writeQuorum}. */
+    default AsyncSets<K, E> writeQuorum(int quorum) {
+        return sync().writeQuorum(quorum).async();
+    }
+
     /** See {@link Sets#timeout}. */
     default AsyncSets<K, E> timeout(Duration timeout) {
         return sync().timeout(timeout).async();

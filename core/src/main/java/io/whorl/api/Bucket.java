@@ -370,8 +370,8 @@ public interface Bucket<K, V> {
 
     /**
      * Returns a handle whose reads and writes count only replica nodes toward their quorums; see
-     * {@link Quorums#STRICT}. This method, {@link #timeout}, {@link #expireAfter} and {@link #keepingExpiry} keep all
-     * other options of the handle, so they can be chained in any order.
+     * {@link Quorums#STRICT}. This method, {@link #readQuorum}, {@link #writeQuorum}, {@link #timeout},
+     * {@link #expireAfter} and {@link #keepingExpiry} keep all other options of the handle, so they can be chained in any order.
      */
     default Bucket<K, V> strict() {
         throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
@@ -393,6 +393,28 @@ public interface Bucket<K, V> {
      * @throws IllegalArgumentException if this handle's writes require several {@linkplain WriteOptions#zones(int) zones}
      */
     default Bucket<K, V> local() {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
+    }
+
+    /**
+     * Returns a handle whose reads wait for this many responses (R), and that keeps all other options. The
+     * quorum is capped at the key's number of replicas. With a lower quorum than the bucket's, a read may miss the latest
+     * acknowledged write. A later call of {@link #local} replaces the quorum.
+     *
+     * @throws IllegalArgumentException if the quorum is less than 1, or this handle is {@linkplain #local local}
+     */
+    default Bucket<K, V> readQuorum(int quorum) {
+        throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
+    }
+
+    /**
+     * Returns a handle whose writes wait for this many acknowledgements (W), and that keeps all other options. The
+     * quorum is capped at the key's number of replicas. With a quorum of 1, the loss of one node can lose an acknowledged
+     * write. A later call of {@link #local} replaces the quorum.
+     *
+     * @throws IllegalArgumentException if the quorum is less than 1, or this handle is {@linkplain #local local}
+     */
+    default Bucket<K, V> writeQuorum(int quorum) {
         throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
     }
 
@@ -424,12 +446,16 @@ public interface Bucket<K, V> {
         throw new UnsupportedOperationException("only the buckets of a Whorl node or client support this");
     }
 
-    /** Returns a handle on the same bucket in which the given options replace all read options of this handle. */
+    /**
+     * Returns a handle on the same bucket in which the given options replace all read options of this handle.
+     * To change only R, use {@link #readQuorum}.
+     */
     Bucket<K, V> with(ReadOptions options);
 
     /**
      * Returns a handle on the same bucket in which the given options replace all write options of this handle,
      * including {@link #expireAfter} and {@link #keepingExpiry}.
+     * To change only W, use {@link #writeQuorum}.
      */
     Bucket<K, V> with(WriteOptions options);
 

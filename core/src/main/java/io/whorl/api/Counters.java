@@ -116,6 +116,28 @@ public interface Counters<K> {
     }
 
     /**
+     * Returns a handle whose reads wait for this many responses (R), and that keeps all other options. The
+     * quorum is capped at the key's number of replicas. With a lower quorum than the bucket's, a read may miss the latest
+     * acknowledged write. A later call of {@link #local} replaces the quorum.
+     *
+     * @throws IllegalArgumentException if the quorum is less than 1, or this handle is {@linkplain #local local}
+     */
+    default Counters<K> readQuorum(int quorum) {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
+    }
+
+    /**
+     * Returns a handle whose writes wait for this many acknowledgements (W), and that keeps all other options. The
+     * quorum is capped at the key's number of replicas. With a quorum of 1, the loss of one node can lose an acknowledged
+     * write. A later call of {@link #local} replaces the quorum.
+     *
+     * @throws IllegalArgumentException if the quorum is less than 1, or this handle is {@linkplain #local local}
+     */
+    default Counters<K> writeQuorum(int quorum) {
+        throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
+    }
+
+    /**
      * Returns a handle whose reads and writes have the given timeout, and that keeps all other options.
      *
      * @throws IllegalArgumentException if the timeout is not positive, or longer than an hour
@@ -161,12 +183,16 @@ public interface Counters<K> {
         throw new UnsupportedOperationException("only the counters of a Whorl node or client support this");
     }
 
-    /** Returns a handle on the same counters in which the given options replace all read options of this handle. */
+    /**
+     * Returns a handle on the same counters in which the given options replace all read options of this handle.
+     * To change only R, use {@link #readQuorum}.
+     */
     Counters<K> with(ReadOptions options);
 
     /**
      * Returns a handle on the same counters in which the given options replace all write options of this handle,
-     * including {@link #keepingExpiry}. An expiry applies to the whole counter, and restarts with each add.
+     * including {@link #expireAfter} and {@link #keepingExpiry}. An expiry applies to the whole counter, and restarts with each add.
+     * To change only W, use {@link #writeQuorum}.
      */
     Counters<K> with(WriteOptions options);
 

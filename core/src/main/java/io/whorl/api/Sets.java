@@ -73,6 +73,28 @@ public interface Sets<K, E> {
     }
 
     /**
+     * Returns a handle whose reads wait for this many responses (R), and that keeps all other options. The
+     * quorum is capped at the key's number of replicas. With a lower quorum than the bucket's, a read may miss the latest
+     * acknowledged write. A later call of {@link #local} replaces the quorum.
+     *
+     * @throws IllegalArgumentException if the quorum is less than 1, or this handle is {@linkplain #local local}
+     */
+    default Sets<K, E> readQuorum(int quorum) {
+        throw new UnsupportedOperationException("only the sets of a Whorl node or client support this");
+    }
+
+    /**
+     * Returns a handle whose writes wait for this many acknowledgements (W), and that keeps all other options. The
+     * quorum is capped at the key's number of replicas. With a quorum of 1, the loss of one node can lose an acknowledged
+     * write. A later call of {@link #local} replaces the quorum.
+     *
+     * @throws IllegalArgumentException if the quorum is less than 1, or this handle is {@linkplain #local local}
+     */
+    default Sets<K, E> writeQuorum(int quorum) {
+        throw new UnsupportedOperationException("only the sets of a Whorl node or client support this");
+    }
+
+    /**
      * Returns a handle whose reads and writes have the given timeout, and that keeps all other options.
      *
      * @throws IllegalArgumentException if the timeout is not positive, or longer than an hour
@@ -91,12 +113,16 @@ public interface Sets<K, E> {
         throw new UnsupportedOperationException("only the sets of a Whorl node or client support this");
     }
 
-    /** Returns a handle on the same sets that reads with the given options. */
+    /**
+     * Returns a handle on the same sets in which the given options replace all read options of this handle.
+     * To change only R, use {@link #readQuorum}.
+     */
     Sets<K, E> with(ReadOptions options);
 
     /**
-     * Returns a handle on the same sets that writes with the given options. An expiry applies to each element
-     * separately, and restarts when the element is added again.
+     * Returns a handle on the same sets in which the given options replace all write options of this handle, including
+     * {@link #expireAfter}. An expiry applies to each element separately, and restarts when the element is added again.
+     * To change only W, use {@link #writeQuorum}.
      */
     Sets<K, E> with(WriteOptions options);
 

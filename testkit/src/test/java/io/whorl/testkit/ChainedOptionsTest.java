@@ -9,6 +9,7 @@ import io.whorl.api.Bucket;
 import io.whorl.api.BucketMismatchException;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.api.Counters;
 import io.whorl.api.Durability;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReadOptions;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests the options of a handle that add up: {@code strict}, {@code timeout}, {@code expireAfter} and {@code keepingExpiry}. */
+/** Tests the options of a handle that add up: the quorums, the timeout and the expiry. */
 class ChainedOptionsTest {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -39,7 +40,12 @@ class ChainedOptionsTest {
     void the_expiry_survives_the_other_options() {
         Bucket<String, Long> values = bucket(cluster.node(0), "chained");
         Sets<String, String> sets = cluster.client().sets("chained-sets", Codec.utf8(), Codec.utf8());
-        values.expireAfter(HOUR).strict().timeout(TIMEOUT).put("blocking", 1L);
+        values.expireAfter(HOUR)
+                .writeQuorum(3)
+                .readQuorum(1)
+                .strict()
+                .timeout(TIMEOUT)
+                .put("blocking", 1L);
         values.async()
                 .expireAfter(HOUR)
                 .timeout(TIMEOUT)
@@ -51,7 +57,7 @@ class ChainedOptionsTest {
                 .put("argument", 1L, HOUR)
                 .join();
         values.put("forever", 1L);
-        sets.expireAfter(HOUR).strict().timeout(TIMEOUT).addAll("tags", List.of("red", "blue"));
+        sets.expireAfter(HOUR).writeQuorum(3).strict().timeout(TIMEOUT).addAll("tags", List.of("red", "blue"));
         assertThat(values.scan().count()).isEqualTo(4);
         assertThat(sets.size("tags")).isEqualTo(2);
 
@@ -64,8 +70,11 @@ class ChainedOptionsTest {
     @Test
     void updates_keep_the_exact_expiry_on_nodes_and_clients() {
         List<Bucket<String, Long>> handles = ConcurrentCallers.nodesAndClient(cluster).stream()
-                .map(caller ->
-                        bucket(caller, "kept").keepingExpiry().expireAfter(HOUR).with(ReadOptions.defaults()))
+                .map(caller -> bucket(caller, "kept")
+                        .keepingExpiry()
+                        .expireAfter(HOUR)
+                        .writeQuorum(3)
+                        .with(ReadOptions.defaults()))
                 .toList();
         handles.get(3).update("key", old -> 0L);
         Optional<Instant> expiry = handles.get(0).fetch("key").expiry();
@@ -122,6 +131,46 @@ class ChainedOptionsTest {
         assertThatExceptionOfType(QuorumUnavailableException.class)
                 .isThrownBy(() -> strict.get(key))
                 .withMessageContaining("the read needs 1 of the key's replicas");
+    }
+
+    @Test
+    void every_kind_of_handle_can_lower_its_quorums() {
+        Bucket<String, Long> values = bucket(cluster.node(0), "values").strict();
+        Sets<String, String> sets =
+                cluster.node(0).sets("sets", Codec.utf8(), Codec.utf8()).strict();
+        Counters<String> counters =
+                cluster.node(0).counters("counters", Codec.utf8()).strict();
+        cluster.awaitConvergence();
+        cluster.isolate(0);
+
+        values.async().writeQuorum(1).put("key", 1L).join();
+        sets.async().writeQuorum(1).add("key", "red").join();
+        counters.async().writeQuorum(1).readQuorum(1).add("key", 2).join();
+
+        assertThat(values.async().readQuorum(1).get("key").join()).contains(1L);
+        assertThat(sets.async().readQuorum(1).contains("key", "red").join()).isTrue();
+        assertThat(counters.async().readQuorum(1).get("key").join()).isEqualTo(2);
+        assertThatExceptionOfType(QuorumUnavailableException.class)
+                .isThrownBy(() -> values.readQuorum(1).put("key", 2L))
+                .withMessageContaining("the write needs 2");
+        assertThatExceptionOfType(QuorumUnavailableException.class)
+                .isThrownBy(() -> values.writeQuorum(1).get("key"))
+                .withMessageContaining("the read needs 2");
+    }
+
+    @Test
+    void rejects_a_quorum_below_one_or_of_a_local_handle() {
+        Bucket<String, Long> values = bucket(cluster.client("east"), "rejected");
+
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> values.readQuorum(0))
+                .withMessageContaining("at least 1");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> values.local().readQuorum(1))
+                .withMessageContaining("always a majority");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> values.local().writeQuorum(1))
+                .withMessageContaining("always a majority");
     }
 
     @Test

@@ -38,6 +38,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 
 /**
@@ -120,6 +121,21 @@ public record BucketView<K, V>(
 
     public BucketView<K, V> local() {
         return withOptions(reading.local(), writing.local(), keepsExpiry);
+    }
+
+    public BucketView<K, V> readQuorum(int quorum) {
+        return with(new ReadOptions(OptionalInt.of(quorum), reading.timeout(), reading.quorums(), reading.isLocal()));
+    }
+
+    public BucketView<K, V> writeQuorum(int quorum) {
+        WriteOptions writes = new WriteOptions(
+                OptionalInt.of(quorum),
+                writing.timeout(),
+                writing.quorums(),
+                writing.zones(),
+                writing.expireAfter(),
+                writing.isLocal());
+        return withOptions(reading, writes, keepsExpiry);
     }
 
     public BucketView<K, V> timeout(Duration timeout) {

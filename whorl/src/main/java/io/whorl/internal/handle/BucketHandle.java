@@ -206,6 +206,16 @@ public final class BucketHandle<K, V> implements Bucket<K, V> {
     }
 
     @Override
+    public Bucket<K, V> readQuorum(int quorum) {
+        return new BucketHandle<>(view.readQuorum(quorum));
+    }
+
+    @Override
+    public Bucket<K, V> writeQuorum(int quorum) {
+        return new BucketHandle<>(view.writeQuorum(quorum));
+    }
+
+    @Override
     public Bucket<K, V> timeout(Duration timeout) {
         return new BucketHandle<>(view.timeout(timeout));
     }

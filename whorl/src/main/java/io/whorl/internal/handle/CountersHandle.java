@@ -108,6 +108,16 @@ public final class CountersHandle<K> implements Counters<K> {
     }
 
     @Override
+    public Counters<K> readQuorum(int quorum) {
+        return new CountersHandle<>(view.readQuorum(quorum));
+    }
+
+    @Override
+    public Counters<K> writeQuorum(int quorum) {
+        return new CountersHandle<>(view.writeQuorum(quorum));
+    }
+
+    @Override
     public Counters<K> timeout(Duration timeout) {
         return new CountersHandle<>(view.timeout(timeout));
     }

@@ -79,6 +79,16 @@ public final class SetsHandle<K, E> implements Sets<K, E> {
     }
 
     @Override
+    public Sets<K, E> readQuorum(int quorum) {
+        return new SetsHandle<>(bucket.readQuorum(quorum));
+    }
+
+    @Override
+    public Sets<K, E> writeQuorum(int quorum) {
+        return new SetsHandle<>(bucket.writeQuorum(quorum));
+    }
+
+    @Override
     public Sets<K, E> timeout(Duration timeout) {
         return new SetsHandle<>(bucket.timeout(timeout));
     }

@@ -3,8 +3,6 @@ package io.whorl.examples.cart;
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
-import io.whorl.api.ReadOptions;
-import io.whorl.api.WriteOptions;
 import io.whorl.json.JsonCodec;
 import java.util.SortedSet;
 
@@ -18,8 +16,8 @@ public final class CartService {
     /** Creates a service that uses the given node. */
     public CartService(Whorl node) {
         this.carts = node.bucket("carts", Codec.utf8(), JsonCodec.of(Cart.class))
-                .with(ReadOptions.quorum(1))
-                .with(WriteOptions.quorum(1))
+                .readQuorum(1)
+                .writeQuorum(1)
                 .resolvedBy(Cart::merge);
     }
 

@@ -4,7 +4,6 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.Page;
-import io.whorl.api.ReadOptions;
 import io.whorl.testkit.TestCluster;
 import java.io.PrintStream;
 import java.util.List;
@@ -58,7 +57,7 @@ public final class OrderBook {
         cluster.restart(2);
         runPhase("after its restart", books, 2 * orders);
         cluster.awaitConvergence();
-        check(bucket(2).with(ReadOptions.quorum(3)));
+        check(bucket(2).readQuorum(3));
         out.println(
                 inconsistentBooks == 0
                         ? "every read returned a consistent book"

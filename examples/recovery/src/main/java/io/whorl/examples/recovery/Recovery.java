@@ -5,7 +5,6 @@ import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.Liveness;
 import io.whorl.api.NodeEvent;
-import io.whorl.api.ReadOptions;
 import io.whorl.api.Subscription;
 import io.whorl.testkit.TestCluster;
 import java.io.PrintStream;
@@ -162,7 +161,8 @@ public final class Recovery {
     private boolean verifyAccounts() {
         Bucket<Long, String> accounts = cluster.node(CRASHED_NODE)
                 .bucket("accounts", Codec.int64(), Codec.utf8())
-                .with(ReadOptions.quorum(3).strict());
+                .readQuorum(3)
+                .strict();
         int wrong = 0;
         for (long i = 0; i < ACCOUNTS + OPENED; i++) {
             wrong += accounts.get(i).equals(expected(i)) ? 0 : 1;
