@@ -247,6 +247,19 @@
               <outputDirectory>${project.build.directory}/released/protobuf-e0139397</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <id>released-01066e4f</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>generate-test</goal>
+            </goals>
+            <configuration>
+              <sourceDirectories>
+                <sourceDirectory>${project.basedir}/released/01066e4f</sourceDirectory>
+              </sourceDirectories>
+              <outputDirectory>${project.build.directory}/released/protobuf-01066e4f</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

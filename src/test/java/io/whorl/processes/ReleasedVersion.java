@@ -60,6 +60,12 @@ enum ReleasedVersion {
             "e0139397f29c9dcb07173f8857cd9d15df976849",
             "e0139397",
             FourthReleaseDataWriter.class,
+            List.of("extensions/backup/src/main/java", "extensions/json/src/main/java/io/whorl/json")),
+    /** The first with ephemeral nodes. */
+    SIXTH(
+            "01066e4f602af9eb9dee1a6de9235e13faf8ddff",
+            "01066e4f",
+            FourthReleaseDataWriter.class,
             List.of("extensions/backup/src/main/java", "extensions/json/src/main/java/io/whorl/json"));
 
     private static final Path TARGET = Path.of("target", "released");

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import io.whorl.history.HistoryCheck;
 import io.whorl.history.HistoryEntry;
 import io.whorl.history.HistoryEntry.Outcome;
+import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
@@ -57,7 +60,7 @@ class TwoVersionsTest {
      * level.
      */
     @ParameterizedTest
-    @EnumSource(names = {"SECOND", "THIRD", "FOURTH", "FIFTH"})
+    @EnumSource(names = {"SECOND", "THIRD", "FOURTH", "FIFTH", "SIXTH"})
     void clients_of_both_versions_use_counters_touch_registers_and_locks_during_an_upgrade(ReleasedVersion version)
             throws Exception {
         String released = version.classPath();
@@ -98,12 +101,51 @@ class TwoVersionsTest {
         }
     }
 
+    /** Each new instance has an empty directory and a new address, and starts before the oldest one closes. */
+    @Test
+    void ephemeral_nodes_are_replaced_by_current_ones_and_back_without_loss() throws Exception {
+        String released = ReleasedVersion.SIXTH.classPathWithTests();
+        String current = ClassDataArchive.INSTANCE.classPath();
+        Deque<ChildProcess> instances = new ArrayDeque<>();
+        try {
+            List<String> contactPoint = List.of();
+            for (int round = 0; round < 3 * NODES; round++) {
+                List<String> arguments = new ArrayList<>(contactPoint);
+                arguments.add(0, directory.resolve("instance-" + round).toString());
+                ChildProcess newest = ChildProcess.start(
+                        List.of(),
+                        round / NODES == 1 ? current : released,
+                        EphemeralProcess.class.getName(),
+                        arguments.toArray(String[]::new));
+                instances.add(newest);
+                contactPoint = List.of(newest.expect("ready").split(" ")[1]);
+                newest.send("write " + round);
+                newest.expect("written");
+                if (instances.size() > NODES) {
+                    instances.getFirst().shutDown();
+                    instances.removeFirst();
+                }
+                String check = "check " + round;
+                Waits.await("the newest instance to know of the leave").until(() -> {
+                    newest.send(check);
+                    String[] words = newest.expect("checked").split(" ", 3);
+                    assertThat(words[2]).as("the differences at " + check).isEqualTo("[]");
+                    return Integer.parseInt(words[1]) == instances.size();
+                });
+            }
+        } finally {
+            for (ChildProcess instance : instances) {
+                instance.kill();
+            }
+        }
+    }
+
     /**
      * Not every released version keeps the order of a key's writes while a node restarts, so the load runs between the
      * restarts. The last step rolls a node back from a cluster that was upgraded completely.
      */
     @ParameterizedTest
-    @EnumSource(names = {"FOURTH", "FIFTH"})
+    @EnumSource(names = {"FOURTH", "FIFTH", "SIXTH"})
     void hot_keys_stay_exact_in_each_mix_of_versions_and_after_a_rollback(ReleasedVersion version) throws Exception {
         String released = version.classPathWithTests();
         String current = ClassDataArchive.INSTANCE.classPath();
