@@ -13,7 +13,7 @@ import java.util.TreeSet;
  */
 public enum RequiredLibrary {
     NETTY(
-            "Netty 4.1 or 4.2, all its jars of one version",
+            "Netty 4.1 or 4.2, all its jars of one version (import io.netty:netty-bom)",
             "io.netty",
             "util.Version",
             "buffer.ByteBuf",

@@ -14,6 +14,7 @@ class RequiredLibraryTest {
                 .hasCause(error)
                 .hasMessageContaining("needs Netty 4.1 or 4.2")
                 .hasMessageMatching("(?s).*provides netty-buffer-4[^ ]*\\.jar, .*netty-transport-4.*")
+                .hasMessageContaining("io.netty:netty-bom")
                 .hasMessageContaining("fold()");
     }
 
