@@ -62,6 +62,25 @@ final class AllowedClasses {
             // An entity's lazy reference that has not been loaded.
             "org.hibernate.proxy.AbstractSerializableProxy",
             "org.hibernate.proxy.pojo.bytebuddy.SerializableProxy",
+            // Kotlin's values. When they are read, they only set fields, resolve to a constant, list the constants of
+            // an
+            // allowed enum, or compile a pattern. KotlinCollectionCopier explains why some collections are missing.
+            "kotlin.InitializedLazyImpl",
+            "kotlin.Pair",
+            "kotlin.Triple",
+            "kotlin.collections.EmptyList",
+            "kotlin.collections.EmptyMap",
+            "kotlin.collections.EmptySet",
+            "kotlin.enums.EnumEntriesList",
+            "kotlin.enums.EnumEntriesSerializationProxy",
+            "kotlin.text.Regex",
+            "kotlin.text.Regex$Serialized",
+            "kotlin.text.RegexOption",
+            "kotlin.time.DurationUnit",
+            "kotlin.time.Instant",
+            "kotlin.time.InstantSerialized",
+            "kotlin.uuid.Uuid",
+            "kotlin.uuid.UuidSerialized",
             // Claims of an OpenID Connect login.
             "com.nimbusds.jose.shaded.gson.internal.LinkedTreeMap",
             "com.nimbusds.oauth2.sdk.util.OrderedJSONObject",

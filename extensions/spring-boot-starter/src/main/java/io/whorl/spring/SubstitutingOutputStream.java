@@ -8,7 +8,7 @@ import java.util.IdentityHashMap;
 import java.util.Set;
 
 /**
- * Writes substitutes for parts of Spring's objects that cannot be stored as they are:
+ * Writes substitutes for the parts of a value that cannot be stored as they are:
  *
  * <ul>
  *   <li>Causes and suppressed exceptions become plain {@link RuntimeException}s with the original's class name, message
@@ -16,6 +16,7 @@ import java.util.Set;
  *       from any driver or library.
  *   <li>{@code Pageable.unpaged()} becomes a {@link SerializedUnpaged}, and is restored when it is read.
  *   <li>A scoped proxy becomes a {@link SerializedScopedProxy}, and is restored too.
+ *   <li>A collection from one of Kotlin's builders becomes an equal one of the JDK; see {@link KotlinCollectionCopier}.
  * </ul>
  */
 final class SubstitutingOutputStream extends ObjectOutputStream {
@@ -30,6 +31,9 @@ final class SubstitutingOutputStream extends ObjectOutputStream {
     protected Object replaceObject(Object object) throws IOException {
         if (SerializedUnpaged.replaces(object)) {
             return SerializedUnpaged.of(object);
+        }
+        if (KotlinCollectionCopier.accepts(object)) {
+            return KotlinCollectionCopier.copy(object);
         }
         if (!(object instanceof Throwable exception)) {
             return SerializedScopedProxy.of(object).map(Object.class::cast).orElse(object);
