@@ -90,7 +90,12 @@ final class CacheBound {
         }
         BucketOptions.Builder options = current.toBuilder().unbounded();
         maxBytes.ifPresent(options::maxBytes);
-        node.defineBucket(bucket, options.build());
+        if (current.maxBytes().isEmpty()) {
+            // Every new cache gets its first bound here. defineBucket would warn that data is being deleted.
+            node.changeBucket(bucket, options.build());
+        } else {
+            node.defineBucket(bucket, options.build());
+        }
         return true;
     }
 

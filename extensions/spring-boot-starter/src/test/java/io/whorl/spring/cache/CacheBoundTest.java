@@ -12,6 +12,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
 import io.whorl.api.StorageFullException;
 import io.whorl.spring.WhorlAutoConfiguration;
+import io.whorl.support.CapturedLog;
 import io.whorl.support.Waits;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -63,6 +64,26 @@ class CacheBoundTest {
                     await().until(() -> small.get(0) == null);
                     assertThat(small.get(19)).isNotNull();
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "whorl.cache.max-bytes=64MB",
+        "spring.cache.cache-names=prices",
+        "whorl.buckets.cache-prices.expire-after=30s"
+    })
+    void a_new_cache_gets_its_bound_without_a_warning(String property) {
+        try (CapturedLog log = new CapturedLog()) {
+            application.withPropertyValues(property).run(context -> {
+                context.getBean(CacheManager.class).getCache("prices").put("book", 12);
+                assertThat(context.getBean(Whorl.class)
+                                .buckets()
+                                .get("cache-prices")
+                                .maxBytes())
+                        .hasValue(64 << 20);
+            });
+            assertThat(log.text()).doesNotContainPattern("WARN.*cache-prices");
+        }
     }
 
     @Test
@@ -132,7 +153,7 @@ class CacheBoundTest {
             AtomicBoolean upgrading = new AtomicBoolean(true);
             Whorl member = (Whorl) Proxy.newProxyInstance(
                     Whorl.class.getClassLoader(), new Class<?>[] {Whorl.class}, (proxy, method, arguments) -> {
-                        if (upgrading.get() && method.getName().equals("defineBucket")) {
+                        if (upgrading.get() && method.getName().equals("changeBucket")) {
                             throw new ChangeRefusedException("a member runs an older version");
                         }
                         return method.invoke(node, arguments);
