@@ -6,7 +6,7 @@ import io.whorl.api.Codec;
 import io.whorl.spring.ConfiguredBuckets;
 import io.whorl.spring.WhorlAutoConfiguration;
 import java.util.List;
-import org.springframework.beans.factory.ObjectProvider;
+import java.util.concurrent.CompletableFuture;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -38,6 +38,8 @@ import org.springframework.core.env.Environment;
         matchIfMissing = true)
 @Conditional(CacheProviderCondition.class)
 public class WhorlCacheAutoConfiguration {
+    /** The cache manager itself. Its bean has another type if the application wraps it. */
+    private final CompletableFuture<WhorlCaches> unwrapped = new CompletableFuture<>();
 
     @Bean
     WhorlCaches cacheManager(
@@ -49,13 +51,15 @@ public class WhorlCacheAutoConfiguration {
             ConfiguredBuckets.requireZone(node, "whorl.cache.local");
         }
         Binder binder = Binder.get(environment);
-        return new WhorlCaches(
+        WhorlCaches caches = new WhorlCaches(
                 node,
                 buckets,
                 objects,
                 binder.bind("spring.cache.cache-names", Bindable.listOf(String.class))
                         .orElse(List.of()),
                 binder.bind("whorl.cache.evict-only", Boolean.class).orElse(false));
+        unwrapped.complete(caches);
+        return caches;
     }
 
     /**
@@ -67,9 +71,9 @@ public class WhorlCacheAutoConfiguration {
     static class CacheMetricsConfiguration {
 
         @Bean
-        MeterBinder whorlCacheMetrics(ObjectProvider<WhorlCaches> caches) {
-            return registry ->
-                    caches.ifAvailable(manager -> manager.observe(cache -> new CacheMeters(cache).bindTo(registry)));
+        MeterBinder whorlCacheMetrics(WhorlCacheAutoConfiguration configuration) {
+            return registry -> configuration.unwrapped.thenAccept(
+                    manager -> manager.observe(cache -> new CacheMeters(cache).bindTo(registry)));
         }
     }
 }
