@@ -18,11 +18,13 @@ import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
 import org.springframework.boot.cloud.CloudPlatform;
 import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -110,6 +112,12 @@ public class WhorlAutoConfiguration {
         return codec instanceof JavaSerializationCodec ? codec : new VerifyingObjectCodec(codec);
     }
 
+    @Bean
+    @Lazy(false)
+    SharingReport whorlSharingReport(Whorl node, ConfigurableApplicationContext context) {
+        return new SharingReport(node, context);
+    }
+
     /** Registers the node's metrics if Micrometer is present, as it is with the actuator. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(MeterRegistry.class)
@@ -126,6 +134,13 @@ public class WhorlAutoConfiguration {
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(Endpoint.class)
     static class EndpointConfiguration {
+
+        @Bean
+        @Lazy(false)
+        @ConditionalOnWebApplication
+        EndpointExposureCheck whorlEndpointExposureCheck(Environment environment) {
+            return new EndpointExposureCheck(environment);
+        }
 
         @Bean
         @ConditionalOnMissingBean

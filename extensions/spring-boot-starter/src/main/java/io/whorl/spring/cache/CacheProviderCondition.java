@@ -16,7 +16,7 @@ import org.springframework.util.ClassUtils;
 /**
  * Matches unless the application has configured another cache provider. A library that is merely on the class path does
  * not count: Caffeine often arrives as a transitive dependency, and must not silently turn shared caches into local
- * ones.
+ * ones. The message of a mismatch appears in the log at startup, so it ends with the remedy.
  */
 final class CacheProviderCondition extends SpringBootCondition implements ConfigurationCondition {
     /**
@@ -67,7 +67,9 @@ final class CacheProviderCondition extends SpringBootCondition implements Config
         Binder binder = Binder.get(context.getEnvironment());
         String type = binder.bind("spring.cache.type", String.class).orElse("");
         if (!type.isEmpty()) {
-            return new ConditionOutcome(type.equalsIgnoreCase("whorl"), "spring.cache.type is " + type);
+            return type.equalsIgnoreCase("whorl")
+                    ? ConditionOutcome.match("spring.cache.type is whorl")
+                    : ConditionOutcome.noMatch("spring.cache.type is " + type + "; set spring.cache.type=whorl");
         }
         Boolean enabled = binder.bind("whorl.cache.enabled", Boolean.class).orElse(null);
         if (Boolean.TRUE.equals(enabled)) {
@@ -77,7 +79,8 @@ final class CacheProviderCondition extends SpringBootCondition implements Config
                 .filter(name -> ClassUtils.isPresent(name, context.getClassLoader()))
                 .findFirst()
                 .flatMap(name -> findOtherProvider(context, binder, ClassUtils.getPackageName(name)))
-                .map(evidence -> ConditionOutcome.noMatch("another cache provider is configured by " + evidence))
+                .map(evidence -> ConditionOutcome.noMatch(
+                        "another cache provider is configured by " + evidence + "; set whorl.cache.enabled=true"))
                 .orElseGet(() -> ConditionOutcome.match("no other cache provider is configured"));
     }
 
