@@ -205,7 +205,7 @@ class NodeStartTest {
     }
 
     @Test
-    void a_node_that_has_run_alone_and_its_contact_point_are_both_unhealthy() {
+    void a_node_that_has_run_alone_is_unhealthy_but_its_contact_point_is_not() {
         Whorl.builder().clusterName("shop").dataDirectory(directory).start().close();
         Whorl first = opened(listening().start());
 
@@ -214,11 +214,11 @@ class NodeStartTest {
                 .dataDirectory(directory)
                 .start());
 
-        await().untilAsserted(() -> assertThat(List.of(first.status(), second.status()))
-                .allSatisfy(status -> {
-                    assertThat(status.isHealthy()).isFalse();
-                    assertThat(status.toString()).contains("a second cluster is running");
-                }));
+        await().untilAsserted(() -> assertThat(second.status()).satisfies(status -> {
+            assertThat(status.isHealthy()).isFalse();
+            assertThat(status.toString()).contains("a second cluster is running");
+        }));
+        assertThat(first.status().membershipProblems()).isEmpty();
     }
 
     @Test

@@ -4,8 +4,6 @@ import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
-import java.util.Collection;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,104 +25,77 @@ import java.util.stream.Collectors;
  * points are therefore compared by the node that they lead to, where that is known, and not as text.
  *
  * <p>One host name may also resolve to several nodes, as the name of a Kubernetes service does, and their addresses may
- * appear one by one. No node is the first contact point then. Once enough nodes for the bootstrap have found each
- * other, the one with the lowest id collects the votes. Nodes may briefly see different peers, so two of them can be
- * collecting at once. A node that has only its own vote yields, which leaves one.
+ * appear one by one. No node is the first contact point then. A node collects votes once enough nodes for the bootstrap
+ * have found it, unless it has itself found a node with a lower id. Nodes may briefly see different peers, so two of
+ * them can be collecting at once. A node that has only its own vote yields, which leaves one.
  */
 final class BootstrapElection {
+    private enum Candidacy {
+        /** The last two polls have found different peers. */
+        PEERS_CHANGING,
+        /** The last two polls have found the same peers. */
+        PEERS_STABLE,
+        /** This node has voted for another one, and collects no votes. */
+        YIELDED
+    }
+
     private final Member self;
-    private final List<Address> contactPoints;
+    private final ContactPoints contactPoints;
     private final Address first;
-    private final Optional<Integer> configuredVotes;
-    /** The addresses at which this node reaches itself. */
-    private final TreeSet<Address> ownAddresses = new TreeSet<>();
-
-    /** The addresses to which the host names among the contact points resolve. */
-    private final Map<Address, List<Address>> resolvedAddresses = new TreeMap<>();
-
     private final Map<NodeId, Member> votes = new TreeMap<>();
-    private final TreeSet<NodeId> withoutCluster = new TreeSet<>();
-    private Optional<String> possibleDisagreement = Optional.empty();
-    /** The other connected nodes without a cluster. Used if the first contact point resolves to several nodes. */
+
+    /** The nodes at the contact points that have reported that they know no cluster. */
+    private final Set<NodeId> withoutCluster = new TreeSet<>();
+
+    /** The nodes whose contact points have led them to this node, so that they could vote for it. */
+    private final Set<NodeId> requesters = new TreeSet<>();
+
+    /** The connected nodes without a cluster at the contact points, as of the latest poll. */
     private TreeSet<NodeId> connectedPeers = new TreeSet<>();
 
-    private boolean peersStable;
-    private boolean yielded;
+    private long connectedRequesters;
+    private Optional<String> possibleDisagreement = Optional.empty();
+    private Candidacy candidacy = Candidacy.PEERS_CHANGING;
 
-    BootstrapElection(Member self, List<Address> contactPoints, Optional<Integer> configuredVotes) {
+    BootstrapElection(Member self, ContactPoints contactPoints) {
         this.self = self;
         this.contactPoints = contactPoints;
-        this.first = contactPoints.isEmpty() ? self.address() : contactPoints.get(0);
-        this.configuredVotes = configuredVotes;
-        addOwnAddress(self.address());
+        this.first = contactPoints.first();
+        votes.put(self.id(), self);
     }
 
-    /** Records that an address belongs to this node. */
-    void addOwnAddress(Address address) {
-        ownAddresses.add(address);
-        if (isCollector()) {
-            votes.put(self.id(), self);
+    /** Records the connected nodes. They take effect once they are the same in two consecutive calls. */
+    void setContacts(List<Contact> contacts) {
+        TreeSet<NodeId> peers = contacts.stream()
+                .filter(contact -> contact.cluster().isEmpty() && contactPoints.leadTo(contact))
+                .map(Contact::node)
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (candidacy != Candidacy.YIELDED) {
+            candidacy = peers.equals(connectedPeers) ? Candidacy.PEERS_STABLE : Candidacy.PEERS_CHANGING;
         }
-    }
-
-    /** Records the addresses to which a host name currently resolves. */
-    void onResolved(Address name, List<Address> addresses) {
-        if (contactPoints.contains(name)) {
-            resolvedAddresses.put(name, List.copyOf(addresses));
-        }
-    }
-
-    /**
-     * Returns one address for each node behind a host name. A node may have both an IPv4 and an IPv6 address, so only
-     * the family with more addresses is used.
-     */
-    private List<Address> nodesAt(Address contactPoint) {
-        Map<Boolean, List<Address>> families =
-                resolvedAddresses.getOrDefault(contactPoint, List.of(contactPoint)).stream()
-                        .collect(Collectors.partitioningBy(
-                                address -> address.host().indexOf(':') < 0));
-        return families.get(families.get(true).size() >= families.get(false).size());
-    }
-
-    /** Returns true if the first contact point resolves to several nodes, so that none of them is the first. */
-    boolean isShared() {
-        return !self.address().equals(first) && nodesAt(first).size() > 1;
-    }
-
-    /**
-     * Records the other connected nodes without a cluster. The set takes effect once it is the same in two consecutive
-     * calls.
-     */
-    void setConnectedPeers(Collection<NodeId> others) {
-        peersStable = connectedPeers.equals(new TreeSet<>(others));
-        connectedPeers = new TreeSet<>(others);
-        if (isCollector()) {
-            votes.put(self.id(), self);
-        }
+        connectedPeers = peers;
+        connectedRequesters = contacts.stream()
+                .map(Contact::node)
+                .filter(requesters::contains)
+                .count();
     }
 
     /** Returns true if this node collects the votes. */
     boolean isCollector() {
-        if (yielded) {
+        if (candidacy == Candidacy.YIELDED) {
             return false;
         }
-        if (!isShared()) {
-            return isOwnAddress(first);
+        if (!contactPoints.isFirstShared()) {
+            return contactPoints.isOwnAddress(first);
         }
-        boolean complete = peersStable && connectedPeers.size() + 1 >= requiredVotes();
+        boolean complete =
+                candidacy == Candidacy.PEERS_STABLE && connectedRequesters + 1 >= contactPoints.requiredVotes();
         return hasVotes()
                 || (complete && (connectedPeers.isEmpty() || self.id().compareTo(connectedPeers.first()) < 0));
     }
 
     private boolean hasVotes() {
         return votes.keySet().stream().anyMatch(voter -> !voter.equals(self.id()));
-    }
-
-    private boolean isOwnAddress(Address address) {
-        return ownAddresses.contains(address)
-                || (nodesAt(address).size() == 1
-                        && resolvedAddresses.getOrDefault(address, List.of()).stream()
-                                .anyMatch(ownAddresses::contains));
     }
 
     /**
@@ -134,8 +105,8 @@ final class BootstrapElection {
      *     it would have yielded otherwise
      */
     boolean votesFor(NodeId other, boolean hasPersisted) {
-        boolean yields =
-                !self.address().equals(first) && !hasVotes() && (hasPersisted || other.compareTo(self.id()) < 0);
+        boolean otherStays = hasPersisted || other.compareTo(self.id()) < 0 || !isRequester(other);
+        boolean yields = !self.address().equals(first) && !hasVotes() && otherStays;
         return yields || !isCollector();
     }
 
@@ -143,63 +114,43 @@ final class BootstrapElection {
      * Sets whether this node has voted for another node. It collects no votes itself until that node has yielded too.
      */
     void setYielded(boolean yields) {
-        yielded = yields;
         if (yields) {
-            votes.clear();
+            candidacy = Candidacy.YIELDED;
+            votes.keySet().retainAll(List.of(self.id()));
+        } else if (candidacy == Candidacy.YIELDED) {
+            candidacy = Candidacy.PEERS_CHANGING;
         }
-    }
-
-    /**
-     * Returns the number of votes needed. Unless the application has configured a number, that is the number of
-     * nodes behind the contact points.
-     */
-    private int requiredVotes() {
-        // This node counts itself, even if the host name does not resolve to its address yet.
-        return configuredVotes.orElseGet(() -> isShared() ? others().size() + 1 : Math.max(1, contactPoints.size()));
     }
 
     String firstContactPoint() {
         return first.toString();
     }
 
-    /** Returns the contact points other than this node. */
-    List<Address> others() {
-        Set<Address> others = new LinkedHashSet<>();
-        for (Address contactPoint : contactPoints) {
-            if (nodesAt(contactPoint).size() > 1) {
-                others.addAll(nodesAt(contactPoint));
-            } else if (!isOwnAddress(contactPoint)) {
-                others.add(contactPoint);
-            }
-        }
-        others.removeAll(ownAddresses);
-        return List.copyOf(others);
-    }
-
-    /** Returns the host names that may later resolve to further nodes. */
-    List<Address> hostNames() {
-        return resolvedAddresses.keySet().stream()
-                .filter(name -> !name.equals(self.address()))
-                .toList();
-    }
-
-    /** Returns the host names that resolve to several nodes. */
-    List<Address> sharedHostNames() {
-        return hostNames().stream().filter(name -> nodesAt(name).size() > 1).toList();
-    }
-
-    /** Returns true if this node is its only contact point and needs no other vote, so that it has no node to ask. */
-    boolean isOnlyContactPoint() {
-        return !contactPoints.isEmpty() && others().isEmpty() && requiredVotes() == 1;
-    }
-
     ClusterMessage.StillDiscovering discoveryResponse() {
         return new ClusterMessage.StillDiscovering(isCollector(), firstContactPoint());
     }
 
-    /** Records that a node knows no cluster. */
-    void recordNoCluster(NodeId node) {
-        withoutCluster.add(node);
+    /** Records that a node knows no cluster. That counts only if the node is at a contact point. */
+    void recordNoCluster(NodeId node, List<Contact> contacts) {
+        if (isAtContactPoint(node, contacts)) {
+            withoutCluster.add(node);
+        }
+    }
+
+    /** Records the join request of a node without a cluster, unless nothing shows that it takes part in this bootstrap. */
+    void recordRequest(NodeId node, String peerFirstContactPoint, List<Contact> contacts) {
+        recordNoCluster(node, contacts);
+        if (isAtContactPoint(node, contacts) || isFirst(Address.parse(peerFirstContactPoint), contacts)) {
+            requesters.add(node);
+        }
+    }
+
+    boolean isRequester(NodeId node) {
+        return requesters.contains(node);
+    }
+
+    private boolean isAtContactPoint(NodeId node, List<Contact> contacts) {
+        return contacts.stream().anyMatch(contact -> contact.node().equals(node) && contactPoints.leadTo(contact));
     }
 
     /**
@@ -210,7 +161,6 @@ final class BootstrapElection {
         votes.values().removeIf(before -> before.address().equals(voter.address()));
         votes.put(voter.id(), voter);
         votes.put(self.id(), self);
-        withoutCluster.add(voter.id());
     }
 
     /**
@@ -221,12 +171,12 @@ final class BootstrapElection {
      *     its vote does not count.
      */
     boolean canBootstrap(boolean timedOut, Predicate<NodeId> isConnected, List<Contact> contacts) {
-        if (isShared() && configuredVotes.isEmpty() && !haveAllVoted(contacts)) {
+        if (contactPoints.requireAllVotes() && !haveAllVoted(contacts)) {
             return false;
         }
         return isCollector()
-                && initialMembers(isConnected).size() >= requiredVotes()
-                && (timedOut || withoutCluster.size() >= others().size());
+                && initialMembers(isConnected).size() >= contactPoints.requiredVotes()
+                && (timedOut || withoutCluster.size() >= contactPoints.others().size());
     }
 
     /**
@@ -235,7 +185,7 @@ final class BootstrapElection {
      * would bootstrap a cluster, the later one therefore needs the vote of the earlier one.
      */
     private boolean haveAllVoted(List<Contact> contacts) {
-        return others().stream()
+        return contactPoints.others().stream()
                 .allMatch(address -> contacts.stream()
                         .anyMatch(contact -> contact.isAt(address) && votes.containsKey(contact.node())));
     }
@@ -250,21 +200,25 @@ final class BootstrapElection {
     String waitingFor(Predicate<NodeId> isConnected) {
         String description;
         int voteCount = initialMembers(isConnected).size();
-        if (isCollector() && voteCount >= requiredVotes()) {
-            description = "this node has the " + requiredVotes() + " bootstrap votes that it needs, and waits for the"
-                    + " other contact points " + others() + " to respond, because one of them may already belong to a"
+        if (isCollector() && voteCount >= contactPoints.requiredVotes()) {
+            description = "this node has the " + contactPoints.requiredVotes()
+                    + " bootstrap votes that it needs, and waits for the"
+                    + " other contact points " + contactPoints.others()
+                    + " to respond, because one of them may already belong to a"
                     + " cluster";
         } else if (isCollector()) {
             description = "this node is bootstrapping the cluster and has "
-                    + voteCount + " of the " + requiredVotes()
-                    + " bootstrap votes that it needs; start the other contact points " + others()
+                    + voteCount + " of the " + contactPoints.requiredVotes()
+                    + " bootstrap votes that it needs; start the other contact points " + contactPoints.others()
                     + ", all at once, or set foundingNodes(1) for the first start of this node alone";
-        } else if (isShared()) {
-            description = firstContactPoint() + " resolves to " + nodesAt(first).size() + " nodes, of which "
-                    + (this.connectedPeers.size() + 1) + " have found each other; " + requiredVotes()
+        } else if (contactPoints.isFirstShared()) {
+            description = firstContactPoint() + " resolves to "
+                    + contactPoints.nodesAt(first).size() + " nodes, of which "
+                    + (connectedPeers.size() + 1) + " have found each other; " + contactPoints.requiredVotes()
                     + " are needed to bootstrap the cluster (foundingNodes)";
         } else {
-            description = "none of the contact points " + others() + " has reported a cluster, and the first of them, "
+            description = "none of the contact points " + contactPoints.others()
+                    + " has reported a cluster, and the first of them, "
                     + first
                     + ", is not bootstrapping one; start it, or correct the contact points: the first must be one"
                     + " node's own address";
@@ -275,11 +229,11 @@ final class BootstrapElection {
 
     /**
      * Returns the other node's first contact point if no node has been reached at that address yet, so that it is
-     * unknown whether both lists begin with the same node.
+     * unknown whether both lists begin with the same node. Returns empty for a node that is not at a contact point.
      */
-    Optional<Address> unidentifiedFirstContactPoint(String peerFirstContactPoint, List<Contact> contacts) {
+    Optional<Address> unidentifiedFirstContactPoint(NodeId node, String peerFirstContactPoint, List<Contact> contacts) {
         Address peerFirst = Address.parse(peerFirstContactPoint);
-        return peerFirst.equals(first) || nodeAt(peerFirst, contacts).isPresent()
+        return peerFirst.equals(first) || nodeAt(peerFirst, contacts).isPresent() || !isAtContactPoint(node, contacts)
                 ? Optional.empty()
                 : Optional.of(peerFirst);
     }
@@ -287,9 +241,7 @@ final class BootstrapElection {
     /** Returns why two lists of contact points conflict; null if they agree, or if that is not known yet. */
     String disagreement(NodeId node, String peerFirstContactPoint, List<Contact> contacts) {
         Address peerFirst = Address.parse(peerFirstContactPoint);
-        Optional<NodeId> peerFirstNode = nodeAt(peerFirst, contacts);
-        Optional<NodeId> ownFirstNode = nodeAt(first, contacts);
-        if (peerFirst.equals(first) || peerFirstNode.isPresent() && peerFirstNode.equals(ownFirstNode)) {
+        if (isFirst(peerFirst, contacts)) {
             return null;
         }
         String message = "node " + node + " lists " + peerFirstContactPoint
@@ -298,15 +250,21 @@ final class BootstrapElection {
                 + ": the first contact point bootstraps a new cluster, so give every bootstrap node the same list in"
                 + " the same"
                 + " order";
-        if (peerFirstNode.isEmpty() || ownFirstNode.isEmpty()) {
+        if (nodeAt(peerFirst, contacts).isEmpty() || nodeAt(first, contacts).isEmpty()) {
             possibleDisagreement = Optional.of(message);
             return null;
         }
         return message;
     }
 
+    /** Returns true if the address is known to lead to the first contact point. */
+    private boolean isFirst(Address address, List<Contact> contacts) {
+        Optional<NodeId> node = nodeAt(address, contacts);
+        return address.equals(first) || (node.isPresent() && node.equals(nodeAt(first, contacts)));
+    }
+
     private Optional<NodeId> nodeAt(Address address, List<Contact> contacts) {
-        if (isOwnAddress(address)) {
+        if (contactPoints.isOwnAddress(address)) {
             return Optional.of(self.id());
         }
         return contacts.stream()

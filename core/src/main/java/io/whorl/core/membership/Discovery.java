@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds a cluster for a node that has none. The node polls its contact points until one of them admits it, or until it
  * can bootstrap a cluster with them. Runs on the cluster lane.
+ *
+ * <p>The node responds to every join request, but sends its own only where its contact points lead. Everything that can
+ * admit the node, obtain its vote or fail its start is a response to such a request.
  */
 final class Discovery {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
@@ -34,7 +37,7 @@ final class Discovery {
     private static final int TIMEOUT_IN_INTERVALS = 20;
     private static final int LOG_PERIOD_IN_INTERVALS = 100;
 
-    /** How long the only contact point waits to be dialed. By default three seconds, which exceeds the transport's backoff. */
+    /** How long a seed waits to be dialed. By default three seconds, which exceeds the transport's backoff. */
     private static final int DIAL_WAIT_IN_INTERVALS = 60;
 
     private final MembershipContext context;
@@ -43,6 +46,7 @@ final class Discovery {
     private final RandomSource random;
     private final Member self;
     private final MembershipSettings settings;
+    private final ContactPoints contactPoints;
     private final BootstrapElection election;
     private final UnresolvedNames unresolved = new UnresolvedNames();
     /** The nodes whose latest response said that they do not collect votes. */
@@ -62,7 +66,6 @@ final class Discovery {
     private long startedAt;
     private long lastLoggedAt;
     private boolean ended;
-    private boolean heartbeatSent;
 
     Discovery(
             MembershipContext context,
@@ -70,14 +73,16 @@ final class Discovery {
             MembershipStore store,
             RandomSource random,
             Member self,
-            MembershipSettings settings) {
+            MembershipSettings settings,
+            ContactPoints contactPoints) {
         this.context = context;
         this.currentState = currentState;
         this.store = store;
         this.random = random;
         this.self = self;
         this.settings = settings;
-        this.election = new BootstrapElection(self, settings.contactPoints(), settings.bootstrapNodes());
+        this.contactPoints = contactPoints;
+        this.election = new BootstrapElection(self, contactPoints);
         this.interval = settings.discoveryInterval();
     }
 
@@ -104,28 +109,6 @@ final class Discovery {
         ended = true;
     }
 
-    /**
-     * Sends a heartbeat to the contact points, so that they learn this node's address. Only the first call has an
-     * effect.
-     */
-    void sendHeartbeatOnce() {
-        if (heartbeatSent) {
-            return;
-        }
-        heartbeatSent = true;
-        election.others().forEach(contactPoint -> context.send(contactPoint, new ClusterMessage.EpochBeacon()));
-    }
-
-    /** Returns the contact points other than this node. */
-    List<Address> otherContactPoints() {
-        return election.others();
-    }
-
-    /** Returns the contact points that resolve to several nodes. */
-    List<Address> sharedHostNames() {
-        return election.sharedHostNames();
-    }
-
     /** Describes what discovery is waiting for, for the log and for the error of a start that times out. */
     String waitingFor() {
         if (currentState.isAdopting()) {
@@ -144,9 +127,13 @@ final class Discovery {
             return "this node has reached a member of an existing cluster, and waits to be admitted; start that cluster's members."
                     + " If the cluster is permanently gone, start this node again";
         }
-        return election.isOnlyContactPoint()
+        return isSeedThatBootstrapsAlone()
                 ? "this node is its only contact point, and waits briefly for members of an existing cluster to connect"
                 : election.waitingFor(context::isConnected);
+    }
+
+    private boolean isSeedThatBootstrapsAlone() {
+        return contactPoints.isSeed() && contactPoints.requiredVotes() == 1;
     }
 
     private String purpose() {
@@ -180,20 +167,17 @@ final class Discovery {
             return;
         }
         // The heartbeat opens a connection, whose handshake reveals the cluster of the contact point.
-        Set<Address> targets = new LinkedHashSet<>(election.others());
-        targets.addAll(election.hostNames());
+        Set<Address> targets = new LinkedHashSet<>(contactPoints.others());
+        targets.addAll(contactPoints.hostNames());
         targets.forEach(contactPoint -> context.send(contactPoint, new ClusterMessage.EpochBeacon()));
         sendJoinRequests();
         if (ended) {
             return;
         }
-        if (!election.hostNames().isEmpty() && store.vote().isPresent()) {
+        if (!contactPoints.hostNames().isEmpty() && store.vote().isPresent()) {
             election.setYielded(!notCollecting.contains(store.vote().get()));
         }
-        election.setConnectedPeers(context.contacts().stream()
-                .filter(contact -> contact.cluster().isEmpty())
-                .map(Contact::node)
-                .toList());
+        election.setContacts(context.contacts());
         bootstrapIfPossible();
         logProgress();
         long jitter = random.nextInt((int) Math.min(Integer.MAX_VALUE, 1 + interval / 4));
@@ -203,18 +187,16 @@ final class Discovery {
     }
 
     /**
-     * Sends a join request to all connected nodes. A member admits a node at once, so if a cluster exists, this node
+     * Sends a join request to the nodes that may be asked. A member admits at once, so if a cluster exists, this node
      * first waits for the other contact points or for a timeout: they may belong to a different cluster.
      */
     private void sendJoinRequests() {
-        List<Contact> contacts = context.contacts().stream()
-                .filter(contact ->
-                        settings.rejoins().isEmpty() || settings.rejoins().equals(contact.cluster()))
-                .toList();
+        List<Contact> contacts =
+                context.contacts().stream().filter(this::mayAsk).toList();
         Map<ClusterId, List<Address>> clusters = new TreeMap<>();
         contacts.forEach(contact -> contact.cluster()
                 .ifPresent(cluster -> clusters.computeIfAbsent(cluster, id -> new ArrayList<>())
-                        .add(contact.reachedAt().orElse(contact.address()))));
+                        .add(contact.reachedAt().stream().findFirst().orElse(contact.address()))));
         if (clusters.size() > 1) {
             fail("the contact points belong to different clusters of the name '" + settings.clusterName() + "': "
                     + clusters.entrySet().stream()
@@ -234,8 +216,21 @@ final class Discovery {
         }
     }
 
+    /**
+     * Returns true if this node may send a join request to a connected node. A member has passed the {@link StrangerGuard}.
+     * Any other node may have joined a cluster since its handshake, so it must be at a contact point, or name this seed.
+     */
+    private boolean mayAsk(Contact contact) {
+        if (settings.rejoins().isPresent()) {
+            return settings.rejoins().equals(contact.cluster());
+        }
+        return contact.cluster().isPresent()
+                || contactPoints.leadTo(contact)
+                || (contactPoints.isSeed() && election.isRequester(contact.node()));
+    }
+
     private boolean areAllConnected(List<Contact> contacts) {
-        return election.others().stream()
+        return contactPoints.others().stream()
                 .allMatch(address -> contacts.stream().anyMatch(contact -> contact.isAt(address)));
     }
 
@@ -252,17 +247,10 @@ final class Discovery {
         return TIMEOUT_IN_INTERVALS * settings.discoveryInterval();
     }
 
-    /** Records that an address leads to this node itself. */
-    void onOwnAddress(Address address) {
-        election.addOwnAddress(address);
-    }
-
     /** Records the addresses to which a host name resolves. */
     void onResolved(Address name, List<Address> addresses) {
         unresolved.onResolved(name, addresses);
-        if (!addresses.isEmpty()) {
-            election.onResolved(name, addresses);
-        }
+        contactPoints.onResolved(name, addresses);
     }
 
     /**
@@ -271,7 +259,7 @@ final class Discovery {
      */
     private String disagreement(NodeId node, String firstContactPoint) {
         List<Contact> contacts = context.contacts();
-        election.unidentifiedFirstContactPoint(firstContactPoint, contacts)
+        election.unidentifiedFirstContactPoint(node, firstContactPoint, contacts)
                 .ifPresent(address -> context.send(address, new ClusterMessage.EpochBeacon()));
         return election.disagreement(node, firstContactPoint, contacts);
     }
@@ -291,7 +279,7 @@ final class Discovery {
             context.send(from, new ClusterMessage.JoinRejected(disagreement));
             return;
         }
-        election.recordNoCluster(from);
+        election.recordRequest(from, request.firstContactPoint(), context.contacts());
         context.send(from, election.discoveryResponse());
     }
 
@@ -301,7 +289,7 @@ final class Discovery {
             fail(disagreement);
             return;
         }
-        election.recordNoCluster(from);
+        election.recordNoCluster(from, context.contacts());
         long now = context.now();
         if (response.collectsVotes()) {
             notCollecting.remove(from);
@@ -341,7 +329,7 @@ final class Discovery {
         Optional<NodeId> previousVote = store.vote();
         if (previousVote.isPresent()
                 && !previousVote.get().equals(collector)
-                && !election.hostNames().isEmpty()) {
+                && !contactPoints.hostNames().isEmpty()) {
             // Two nodes behind one host name may both collect votes until one yields. That node will never use this
             // node's vote, and reports that it collects none; only then may the vote go to the other.
             if (!notCollecting.contains(previousVote.get())) {
@@ -412,7 +400,7 @@ final class Discovery {
                 .filter(contact -> contact.cluster().isPresent())
                 .forEach(contact -> metMembers.add(contact.node()));
         if (metMembers.isEmpty()) {
-            return election.isOnlyContactPoint() && context.now() - startedAt < dialWaitNanos();
+            return isSeedThatBootstrapsAlone() && context.now() - startedAt < dialWaitNanos();
         }
         return metMembers.stream().anyMatch(context::isConnected)
                 || election.initialMembers(context::isConnected).size() < 2;

@@ -53,6 +53,8 @@ public final class Membership {
     private final MembershipContext context;
     private final KnownClusterState currentState;
     private final Member self;
+    private final ContactPoints contactPoints;
+    private final StrangerGuard strangerGuard;
     private final Discovery discovery;
     private final ContactPointPoll contactPointPoll;
     private final ChangeQueue queue;
@@ -104,8 +106,11 @@ public final class Membership {
         this.self = self;
         this.attemptTimeoutNanos = ATTEMPT_TIMEOUT_NANOS;
         this.currentState = new KnownClusterState(context, storage, this::onStateKnown);
-        this.discovery = new Discovery(context, currentState, new MembershipStore(storage), random, self, settings);
-        this.contactPointPoll = new ContactPointPoll(context, discovery);
+        this.contactPoints = new ContactPoints(self.address(), settings.contactPoints(), settings.bootstrapNodes());
+        this.strangerGuard = new StrangerGuard(context, currentState, contactPoints, settings.rejoins());
+        this.discovery = new Discovery(
+                context, currentState, new MembershipStore(storage), random, self, settings, contactPoints);
+        this.contactPointPoll = new ContactPointPoll(context, contactPoints);
         this.queue = new ChangeQueue(context, currentState, storage, random, self.id(), attemptTimeoutNanos);
         this.changes =
                 new ChangeRequester(context, currentState, queue, self.id(), attemptTimeoutNanos, random.nextLong());
@@ -121,7 +126,7 @@ public final class Membership {
                 currentState,
                 changes,
                 self,
-                discovery.otherContactPoints(),
+                contactPoints.others(),
                 settings.discoveryInterval(),
                 attemptTimeoutNanos,
                 () -> onStateKnown(currentState.known()));
@@ -346,9 +351,17 @@ public final class Membership {
         return relocation.isDisplaced();
     }
 
+    public ContactPoints contactPoints() {
+        return contactPoints;
+    }
+
+    public StrangerGuard strangerGuard() {
+        return strangerGuard;
+    }
+
     /** Records that an address leads to this node itself. */
     public void onOwnAddress(Address address) {
-        discovery.onOwnAddress(address);
+        contactPoints.addOwnAddress(address);
         relocation.onOwnAddress(address);
     }
 
@@ -388,11 +401,7 @@ public final class Membership {
         stateRefresh.onStateKnown();
         voteHandover.ifPresent(handover -> handover.onStateKnown(state));
         relocation.proposeAddresses(state);
-        if (!decidedHere) {
-            // Addresses may have changed while this node was down.
-            discovery.sendHeartbeatOnce();
-        }
-        contactPointPoll.start();
+        contactPointPoll.start(!decidedHere);
     }
 
     /**

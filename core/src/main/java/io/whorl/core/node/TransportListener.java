@@ -5,6 +5,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.DeadlineClock;
 import io.whorl.core.feature.order.Vacancies.VacancyNotice;
+import io.whorl.core.membership.ContactPoints;
 import io.whorl.core.message.ChangeMessage.ChangeApplied;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.ClusterMessage;
@@ -115,12 +116,13 @@ final class TransportListener implements Transport.Sink {
         Hello own = hello();
         if (own.isOfSecondCluster(peer)) {
             String reason = own.rejectionReason(peer).orElseThrow();
-            membershipHost.problems().onSecondCluster(reason);
+            membershipHost.problems().onSecondCluster(reason, reachedAt, contactPoints());
             return Optional.of(new HandshakeRejection(HandshakeRejectionType.OTHER_CLUSTER, reason));
         }
         Optional<HandshakeRejection> rejection = own.rejectionReason(peer)
                 .or(() -> Optional.ofNullable(knownState).flatMap(state -> peer.tooOldFor(state.level())))
                 .map(text -> new HandshakeRejection(HandshakeRejectionType.MISCONFIGURED, text))
+                .or(() -> membershipHost.protocol().strangerGuard().checkHandshake(own, peer, reachedAt))
                 .or(() -> membershipHost.identityGuard().checkHandshake(peer, reachedAt))
                 .or(() -> membershipHost.rollbackGuard().checkHandshake(peer));
         if (rejection.isEmpty()) {
@@ -203,12 +205,12 @@ final class TransportListener implements Transport.Sink {
     }
 
     @Override
-    public void onRejected(HandshakeRejection rejection) {
+    public void onRejected(HandshakeRejection rejection, Optional<Address> reachedAt) {
         if (rejection.kind() != HandshakeRejectionType.NOT_YET) {
             membershipHost.protocol().setRejection(Optional.of(rejection.reason()));
         }
         if (rejection.kind() == HandshakeRejectionType.OTHER_CLUSTER) {
-            membershipHost.problems().onSecondCluster(rejection.reason());
+            membershipHost.problems().onSecondCluster(rejection.reason(), reachedAt, contactPoints());
         }
         if (rejection.kind() == HandshakeRejectionType.ROLLED_BACK) {
             runOnClusterLane(() -> membershipHost.rollbackGuard().onRejected(rejection.reason()));
@@ -217,6 +219,10 @@ final class TransportListener implements Transport.Sink {
                 || rejection.kind() == HandshakeRejectionType.ROLLED_BACK) {
             membershipHost.identityGuard().stopProcess(rejection.reason());
         }
+    }
+
+    private ContactPoints contactPoints() {
+        return membershipHost.protocol().contactPoints();
     }
 
     @Override

@@ -127,8 +127,12 @@ public interface Transport extends AutoCloseable {
          */
         Optional<HandshakeRejection> checkPeer(Hello peer, Optional<Address> reachedAt);
 
-        /** Called when another node has rejected this node. */
-        default void onRejected(HandshakeRejection rejection) {}
+        /**
+         * Called when another node has rejected this node.
+         *
+         * @param reachedAt the address at which this node dialed the peer; empty if the peer opened the connection
+         */
+        default void onRejected(HandshakeRejection rejection, Optional<Address> reachedAt) {}
 
         /** Called when an address to which a message was sent turns out to be this node's own. */
         default void onSelfConnection(Address address) {}

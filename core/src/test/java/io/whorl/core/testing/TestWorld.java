@@ -235,7 +235,7 @@ public final class TestWorld {
         if (a == b || !a.isAlive() || !b.isAlive() || cuts.contains(pair(a, b)) || linked(a, b)) {
             return a != b && linked(a, b);
         }
-        if (rejects(a, b, Optional.of(b.address)) || rejects(b, a, Optional.empty())) {
+        if (rejects(b, a, Optional.empty()) || rejects(a, b, Optional.of(b.address))) {
             return false;
         }
         links.add(pair(a, b));
@@ -248,7 +248,7 @@ public final class TestWorld {
         Optional<HandshakeRejection> rejection = first.sink.checkPeer(other.hello(), reachedAt);
         rejection.ifPresent(cause -> {
             rejections.add(cause.reason());
-            other.sink.onRejected(cause);
+            other.sink.onRejected(cause, reachedAt.isEmpty() ? Optional.of(first.address) : Optional.empty());
         });
         return rejection.isPresent();
     }

@@ -6,6 +6,7 @@ import io.whorl.core.message.Envelope;
 import io.whorl.core.message.handshake.HandshakeRejection;
 import io.whorl.core.message.handshake.HandshakeRejection.HandshakeRejectionType;
 import io.whorl.core.message.handshake.Hello;
+import io.whorl.core.ring.Address;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.version.MalformedBytesException;
 import io.whorl.transport.codec.HotDecoder;
@@ -96,8 +97,11 @@ public final class Connection {
                 ? registry.sink().checkClient(hello, pipe.certificateNames())
                 : pipe.certificateNames()
                         .flatMap(registry::checkMemberNames)
-                        .or(() -> registry.sink()
-                                .checkPeer(hello, Optional.ofNullable(dialer).map(Dialer::address)));
+                        .or(() -> registry.sink().checkPeer(hello, reachedAt()));
+    }
+
+    private Optional<Address> reachedAt() {
+        return Optional.ofNullable(dialer).map(Dialer::address);
     }
 
     /** Returns the peer's identity, which is known once the handshake has completed. */
@@ -213,8 +217,10 @@ public final class Connection {
 
     private void reportTlsFailure(String reason) {
         registry.sink()
-                .onRejected(new HandshakeRejection(
-                        HandshakeRejectionType.MISCONFIGURED, "TLS with " + dialer.address() + ": " + reason));
+                .onRejected(
+                        new HandshakeRejection(
+                                HandshakeRejectionType.MISCONFIGURED, "TLS with " + dialer.address() + ": " + reason),
+                        reachedAt());
     }
 
     /** Returns true if the connection is closed. May be called on any thread. */
@@ -348,7 +354,7 @@ public final class Connection {
             onRejection(
                     rejected.rejection(),
                     "it rejected this side: " + rejected.rejection().reason());
-            registry.sink().onRejected(rejected.rejection());
+            registry.sink().onRejected(rejected.rejection(), reachedAt());
         } else if (result instanceof Handshake.SelfConnection) {
             dialFailure = Dialer.DialFailure.SELF_CONNECTION;
             if (dialer != null && dialer.hasSingleAddress()) {

@@ -51,8 +51,8 @@ final class GuardedSink implements Sink {
     }
 
     @Override
-    public void onRejected(HandshakeRejection rejection) {
-        delegate.onRejected(rejection);
+    public void onRejected(HandshakeRejection rejection, Optional<Address> reachedAt) {
+        delegate.onRejected(rejection, reachedAt);
     }
 
     @Override

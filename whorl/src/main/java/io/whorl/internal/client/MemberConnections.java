@@ -473,7 +473,7 @@ public final class MemberConnections implements Transport.Sink {
     @Override
     public Optional<HandshakeRejection> checkPeer(Hello peer, Optional<Address> reachedAt) {
         Optional<HandshakeRejection> rejection = binding.admit(peer);
-        rejection.ifPresent(this::onRejected);
+        rejection.ifPresent(own -> onRejected(own, reachedAt));
         if (rejection.isEmpty() && peer.clock() != DeadlineClock.NONE) {
             clocks.put(peer.node(), new PeerClock(peer.incarnation(), peer.clock(), timer.nanoTime()));
         } else if (rejection.isEmpty()) {
@@ -488,7 +488,7 @@ public final class MemberConnections implements Transport.Sink {
     }
 
     @Override
-    public void onRejected(HandshakeRejection rejection) {
+    public void onRejected(HandshakeRejection rejection, Optional<Address> reachedAt) {
         lastRejection = Optional.of(rejection.reason());
         binding.onRejection(rejection);
     }

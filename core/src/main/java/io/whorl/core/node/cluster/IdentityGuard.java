@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /**
  * Ensures that only one process is accepted as a given member, even if the member's data directory was copied.
@@ -50,8 +51,23 @@ public final class IdentityGuard {
     private final Map<NodeId, PeerHandshake> handshakes = new ConcurrentSkipListMap<>();
     private final Map<NodeId, PeerProcess> processes = new ConcurrentSkipListMap<>();
 
-    /** The handshake of an accepted process, and the address at which this node reached it. */
-    private record PeerHandshake(Hello hello, Optional<Address> reachedAt) {
+    /** The latest handshake of an accepted process, and all addresses at which this node has dialed that process. */
+    private record PeerHandshake(Hello hello, List<Address> reachedAt) {
+        PeerHandshake(Hello hello, Optional<Address> reachedAt) {
+            this(hello, reachedAt.stream().toList());
+        }
+
+        PeerHandshake followedBy(PeerHandshake later) {
+            if (later.hello.incarnation() != hello.incarnation()) {
+                return later;
+            }
+            return new PeerHandshake(
+                    later.hello,
+                    Stream.concat(reachedAt.stream(), later.reachedAt.stream())
+                            .distinct()
+                            .toList());
+        }
+
         Contact contact() {
             return new Contact(hello.node(), hello.address(), reachedAt, hello.cluster());
         }
@@ -88,7 +104,7 @@ public final class IdentityGuard {
         Optional<HandshakeRejection> rejection =
                 rival ? checkRival(process, peer) : checkAddress(process, peer, reachedAt);
         if (rejection.isEmpty()) {
-            handshakes.put(peer.node(), new PeerHandshake(peer, reachedAt));
+            handshakes.merge(peer.node(), new PeerHandshake(peer, reachedAt), PeerHandshake::followedBy);
         }
         return rejection;
     }

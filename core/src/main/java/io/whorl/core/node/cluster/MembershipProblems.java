@@ -1,7 +1,9 @@
 package io.whorl.core.node.cluster;
 
+import io.whorl.core.membership.ContactPoints;
 import io.whorl.core.node.runtime.ConnectionTable;
 import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.ring.Address;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
 import java.util.ArrayList;
@@ -30,6 +32,9 @@ public final class MembershipProblems {
 
     private volatile Optional<SecondCluster> secondCluster = Optional.empty();
 
+    /** The latest second cluster that this node has found behind a host name that it shares. */
+    private volatile Optional<SecondCluster> suspected = Optional.empty();
+
     private record SecondCluster(String reason, long metAt) {}
 
     MembershipProblems(NodeContext context, ConnectionTable connections) {
@@ -37,9 +42,33 @@ public final class MembershipProblems {
         this.connections = connections;
     }
 
-    /** Records a handshake with a node of another cluster that has the same name. The transport logs it. */
-    public void onSecondCluster(String reason) {
-        secondCluster = Optional.of(new SecondCluster(reason, context.now()));
+    /**
+     * Records a handshake with a node of another cluster that has the same name. The transport logs every such handshake,
+     * but it is this node's problem only if its own contact points lead to that cluster. Behind a shared host name, the
+     * other cluster must dial this node too, because the lookup may be outdated. A seed that is alone also reports a
+     * cluster that only dials it, because it has probably bootstrapped while it was cut off from that cluster.
+     *
+     * @param reachedAt the address at which this node dialed the peer; empty if the peer opened the connection
+     */
+    public void onSecondCluster(String reason, Optional<Address> reachedAt, ContactPoints contactPoints) {
+        Optional<SecondCluster> met = Optional.of(new SecondCluster(reason, context.now()));
+        if (reachedAt.isEmpty()) {
+            if (suspected.filter(this::isRecent).isPresent() || (contactPoints.isSeed() && isOnlyMember())) {
+                secondCluster = met;
+            }
+        } else if (contactPoints.shareNameWith(reachedAt.get())) {
+            suspected = met;
+        } else if (contactPoints.leadTo(reachedAt.get())) {
+            secondCluster = met;
+        }
+    }
+
+    private boolean isOnlyMember() {
+        return context.state().filter(state -> state.unremovedIds().size() == 1).isPresent();
+    }
+
+    private boolean isRecent(SecondCluster second) {
+        return context.now() - second.metAt() < REPORT_NANOS;
     }
 
     public void onConnected(NodeId node) {
@@ -61,7 +90,7 @@ public final class MembershipProblems {
     public List<String> current() {
         List<String> problems = new ArrayList<>();
         secondCluster
-                .filter(second -> context.now() - second.metAt() < REPORT_NANOS)
+                .filter(this::isRecent)
                 .ifPresent(second -> problems.add("a second cluster is running: " + second.reason()));
         describeLeftBehind().ifPresent(problems::add);
         return problems;

@@ -155,7 +155,8 @@ public final class SimulatedTransport implements Transport {
         Optional<HandshakeRejection> rejection = peer.client
                 ? sink.checkClient(peer.sink.hello(), Optional.empty())
                 : sink.checkPeer(peer.sink.hello(), reachedAt);
-        rejection.ifPresent(peer.sink::onRejected);
+        Optional<Address> dialedByPeer = reachedAt.isEmpty() ? Optional.of(address()) : Optional.empty();
+        rejection.ifPresent(cause -> peer.sink.onRejected(cause, dialedByPeer));
         return rejection.isEmpty();
     }
 
