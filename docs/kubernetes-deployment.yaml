@@ -41,6 +41,7 @@ metadata:
   name: shop
 spec:
   replicas: 3
+  progressDeadlineSeconds: 1800 # the grace period plus the limit of the startup probe
   strategy:
     type: RollingUpdate
     rollingUpdate:
@@ -54,7 +55,7 @@ spec:
       labels:
         app: shop
     spec:
-      terminationGracePeriodSeconds: 40
+      terminationGracePeriodSeconds: 900 # a pod that is killed during its handover can lose data
       securityContext:
         fsGroup: 1000
       affinity:
@@ -79,10 +80,14 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: status.podIP
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
             - name: MALLOC_ARENA_MAX # keeps glibc from holding freed memory for each thread
               value: "2"
-            - name: WHORL_CLUSTERNAME
-              value: shop
+            - name: WHORL_CLUSTERNAME # never change the name of an existing cluster
+              value: shop.$(POD_NAMESPACE)
             - name: WHORL_LISTEN
               value: 0.0.0.0:7701
             - name: WHORL_ADVERTISE

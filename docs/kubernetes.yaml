@@ -54,7 +54,7 @@ spec:
       labels:
         app: shop
     spec:
-      terminationGracePeriodSeconds: 60
+      terminationGracePeriodSeconds: 120
       securityContext:
         fsGroup: 1000
       affinity:
@@ -79,10 +79,14 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
             - name: MALLOC_ARENA_MAX # keeps glibc from holding freed memory for each thread
               value: "2"
-            - name: WHORL_CLUSTERNAME
-              value: shop
+            - name: WHORL_CLUSTERNAME # never change the name of an existing cluster
+              value: shop.$(POD_NAMESPACE)
             - name: WHORL_LISTEN
               value: 0.0.0.0:7701
             - name: WHORL_ADVERTISE

@@ -7,10 +7,13 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.yaml.snakeyaml.Yaml;
 
 /** Reads a container's environment variables and probes from docs/kubernetes.yaml. */
 final class KubernetesManifest {
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\((\\w+)\\)");
+
     private final Map<String, Object> container;
 
     KubernetesManifest() throws IOException {
@@ -31,10 +34,16 @@ final class KubernetesManifest {
         Map<String, Object> environment = new LinkedHashMap<>();
         environment.put("KUBERNETES_SERVICE_HOST", "10.96.0.1");
         environment.put("KUBERNETES_SERVICE_PORT", "443");
+        Map<String, String> fields = Map.of("metadata.name", pod, "metadata.namespace", "default");
         for (Object item : (List<?>) container.get("env")) {
             Map<String, Object> variable = map(item);
-            Object value = variable.containsKey("valueFrom") ? pod : variable.get("value");
-            environment.put(variable.get("name").toString(), value.toString().replace("$(POD_NAME)", pod));
+            String value = variable.containsKey("valueFrom")
+                    ? fields.get(
+                            map(map(variable.get("valueFrom")).get("fieldRef")).get("fieldPath"))
+                    : REFERENCE
+                            .matcher(variable.get("value").toString())
+                            .replaceAll(name -> environment.get(name.group(1)).toString());
+            environment.put(variable.get("name").toString(), value);
         }
         return environment;
     }
