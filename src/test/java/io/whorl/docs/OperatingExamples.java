@@ -85,7 +85,8 @@ final class OperatingExamples {
                 .contactPoints("shop-nodes:7701")
                 .foundingNodes(3)
                 .ephemeral(true)
-                .start();
+                .startAsync();
         Runtime.getRuntime().addShutdownHook(new Thread(node::close));
+        node.ready().toCompletableFuture().join();
     }
 }

@@ -11,7 +11,6 @@ import io.whorl.api.RequestTimedOutException;
 import io.whorl.api.ValueTooLargeException;
 import io.whorl.api.WhorlException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,40 +25,44 @@ final class NoteService {
     private static final Duration READINESS_TIMEOUT = Duration.ofMinutes(2);
 
     private final Whorl node;
-    private final Bucket<String, byte[]> notes;
     private final HttpServer server;
     private final ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     private volatile boolean ready;
 
-    /** Starts the HTTP server. The service owns the node from now on. */
-    NoteService(Whorl node, InetSocketAddress address) throws IOException {
+    /** The service owns the node and the server from now on. Neither needs to be ready. */
+    NoteService(Whorl node, HttpServer server) {
         this.node = node;
+        this.server = server;
+    }
+
+    /** Starts the HTTP server. The node must be ready. */
+    void start() {
         node.defineBucket(
                 "notes",
                 BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
-        this.notes = node.bucket("notes", Codec.utf8(), Codec.bytes());
-        this.server = HttpServer.create(address, 0);
+        Bucket<String, byte[]> notes = node.bucket("notes", Codec.utf8(), Codec.bytes());
         server.createContext("/ready", exchange -> respond(exchange, ready ? 200 : 503, ""));
-        server.createContext(NOTES, this::serveNote);
+        server.createContext(NOTES, exchange -> serveNote(exchange, notes));
         server.setExecutor(threads);
         server.start();
     }
 
-    int port() {
-        return server.getAddress().getPort();
-    }
-
-    /** Lets the probe succeed once the platform may stop another instance. A lost member must not prevent that for ever. */
-    void becomeReady() {
-        try {
-            node.awaitNextMayStop(READINESS_TIMEOUT);
-        } catch (RequestTimedOutException e) {
-            System.err.println("Ready, although " + e.getMessage());
+    /**
+     * Lets the probe succeed once the platform may stop another instance. An ephemeral node has already waited for that,
+     * without a timeout. Other instances keep their disks, so a lost member must not keep them unready for ever.
+     */
+    void becomeReady(boolean ephemeral) {
+        if (!ephemeral) {
+            try {
+                node.awaitNextMayStop(READINESS_TIMEOUT);
+            } catch (RequestTimedOutException e) {
+                System.err.println("Ready, although " + e.getMessage());
+            }
         }
         ready = true;
     }
 
-    /** Stops the HTTP server, and then the node. */
+    /** Stops the HTTP server, and then the node. The handover of an ephemeral node must not be given a time limit. */
     void stop() {
         ready = false;
         server.stop(HTTP_DRAIN_SECONDS);
@@ -67,7 +70,7 @@ final class NoteService {
         node.close();
     }
 
-    private void serveNote(HttpExchange exchange) throws IOException {
+    private void serveNote(HttpExchange exchange, Bucket<String, byte[]> notes) throws IOException {
         String key = exchange.getRequestURI().getPath().substring(NOTES.length());
         try {
             switch (exchange.getRequestMethod()) {

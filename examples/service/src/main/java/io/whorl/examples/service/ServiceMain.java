@@ -1,5 +1,6 @@
 package io.whorl.examples.service;
 
+import com.sun.net.httpserver.HttpServer;
 import io.whorl.StopReason;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
@@ -23,14 +24,21 @@ public final class ServiceMain {
     public static void main(String[] args) throws IOException {
         String host = System.getenv().getOrDefault("NOTES_HOST", "127.0.0.1");
         int httpPort = Integer.parseInt(System.getenv().getOrDefault("NOTES_HTTP_PORT", "8080"));
-        InetSocketAddress http = new InetSocketAddress(host, httpPort);
-
-        Whorl node = builder(host).start();
-        NoteService service = new NoteService(node, http);
-        Runtime.getRuntime().addShutdownHook(new Thread(service::stop));
-        node.stopped().thenAccept(ServiceMain::exit);
-        service.becomeReady();
-        System.out.println("Ready at http://" + host + ":" + service.port());
+        boolean ephemeral = Boolean.parseBoolean(System.getenv("WHORL_EPHEMERAL"));
+        HttpServer http = HttpServer.create(new InetSocketAddress(host, httpPort), 0);
+        try {
+            Whorl node = builder(host).startAsync();
+            NoteService service = new NoteService(node, http);
+            Runtime.getRuntime().addShutdownHook(new Thread(service::stop));
+            node.stopped().thenAccept(ServiceMain::exit);
+            node.ready().toCompletableFuture().join();
+            service.start();
+            service.becomeReady(ephemeral);
+        } catch (RuntimeException e) {
+            System.err.println("The service did not start: " + e.getMessage());
+            System.exit(1);
+        }
+        System.out.println("Ready at http://" + host + ":" + http.getAddress().getPort());
     }
 
     private static WhorlBuilder builder(String host) {

@@ -3,6 +3,7 @@ package io.whorl.examples.service;
 import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.Whorl;
 import io.whorl.support.JavaCommand;
 import io.whorl.support.ReservedPorts;
 import java.io.IOException;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
         value = {OS.LINUX, OS.MAC},
         disabledReason = "Windows has no SIGTERM")
 class ServiceMainTest {
-    private static final int INSTANCES = 2;
+    private static final int INSTANCES = 3;
 
     @TempDir
     private Path directory;
@@ -65,7 +66,39 @@ class ServiceMainTest {
         });
     }
 
+    @Test
+    void an_instance_closes_its_node_if_it_is_stopped_during_its_start() throws Exception {
+        try (Whorl old = Whorl.builder()
+                .clusterName("notes")
+                .listen("127.0.0.1", nodePorts.port(0))
+                .partitions(4)
+                .start()) {
+            // A member that is down keeps the new instance from becoming ready.
+            Whorl.builder()
+                    .clusterName("notes")
+                    .listen("127.0.0.1", nodePorts.port(2))
+                    .contactPoints(old.address())
+                    .dataDirectory(directory.resolve("down"))
+                    .start()
+                    .close();
+            Process starting = launch(1, Map.of("WHORL_LEAVE_TIMEOUT", "1s", "WHORL_START_TIMEOUT", "1s"));
+            await().until(() -> old.members().size() == 3);
+
+            starting.destroy();
+            starting.waitFor();
+
+            assertThat(log(1)).contains("The node has stopped").doesNotContain("Ready at");
+        }
+    }
+
     private Process start(int instance) throws IOException {
+        Process process = launch(instance, Map.of());
+        await().untilAsserted(() -> assertThat(log(instance)).contains("Ready at"));
+        assertThat(request(instance, "/ready").getResponseCode()).isEqualTo(200);
+        return process;
+    }
+
+    private Process launch(int instance, Map<String, String> further) throws IOException {
         ProcessBuilder command = new ProcessBuilder(JavaCommand.of(
                         "-Duser.home=" + directory,
                         "-cp",
@@ -79,10 +112,9 @@ class ServiceMainTest {
         settings.put("NOTES_HTTP_PORT", String.valueOf(httpPorts.port(instance)));
         settings.put("WHORL_CONTACT_POINTS", nodePorts.address(0));
         settings.put("WHORL_EPHEMERAL", "true");
+        settings.putAll(further);
         Process process = command.start();
         processes.add(process);
-        await().untilAsserted(() -> assertThat(log(instance)).contains("Ready at"));
-        assertThat(request(instance, "/ready").getResponseCode()).isEqualTo(200);
         return process;
     }
 
