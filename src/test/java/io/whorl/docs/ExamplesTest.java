@@ -35,6 +35,18 @@ class ExamplesTest {
     }
 
     @Test
+    void a_cart_survives_the_documented_deployment() {
+        try (TestCluster shop = TestCluster.builder(3).ephemeral().start()) {
+            shop.node(0).bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
+
+            shop.replaceOneByOne();
+
+            Bucket<String, String> carts = shop.node(0).bucket("carts", Codec.utf8(), Codec.utf8());
+            assertThat(carts.get("alice")).contains("book");
+        }
+    }
+
+    @Test
     void the_readme_class_merges_siblings() {
         assertThat(UsingExamples.siblings(UsingExamples.carts(cluster.node(0)))).hasSize(2);
 

@@ -21,8 +21,8 @@ final class InProcessEnvironment implements TestClusterEnvironment {
     }
 
     @Override
-    public Address address(int index) {
-        return new Address("node-" + index, 1);
+    public Address address(int machine) {
+        return new Address("node-" + machine, 1);
     }
 
     @Override
@@ -31,7 +31,7 @@ final class InProcessEnvironment implements TestClusterEnvironment {
     }
 
     @Override
-    public void onNodeOpened(int index, Address address) {
+    public void onNodeOpened(int machine, Address address) {
         // All addresses are known in advance.
     }
 
@@ -61,8 +61,8 @@ final class InProcessEnvironment implements TestClusterEnvironment {
     }
 
     @Override
-    public Optional<Path> directory(int index) {
-        return directories.directory(index);
+    public Optional<Path> directory(int machine) {
+        return directories.directory(machine);
     }
 
     @Override

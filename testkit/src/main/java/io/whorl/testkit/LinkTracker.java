@@ -31,8 +31,8 @@ final class LinkTracker {
         return zones;
     }
 
-    void cut(int first, int second) {
-        cutLinks.add(NodePair.between(first, second));
+    void cut(TestClusterNode first, TestClusterNode second) {
+        cutLinks.add(NodePair.between(first.machine(), second.machine()));
     }
 
     void heal() {
@@ -61,6 +61,9 @@ final class LinkTracker {
         long deadline = System.nanoTime() + timeout.toNanos();
         for (TestClusterNode source : nodes) {
             for (TestClusterNode target : nodes) {
+                if (!target.wasOpened()) {
+                    continue;
+                }
                 NodeId peer = target.protocol().id();
                 while (source != target
                         && source.isRunning()
@@ -81,7 +84,7 @@ final class LinkTracker {
     /** The result can change during a wait, because a leaving node stops itself. */
     private boolean shouldReach(TestClusterNode source, TestClusterNode target) {
         return target.isRunning()
-                && !cutLinks.contains(NodePair.between(source.index(), target.index()))
+                && !cutLinks.contains(NodePair.between(source.machine(), target.machine()))
                 && !zones.isCut(source.zone(), target.zone());
     }
 }

@@ -23,15 +23,15 @@ final class LoopbackPorts implements AutoCloseable {
 
     private final List<Socket> reservations = new ArrayList<>();
 
-    /** Returns the address of the node with this index, which has port 0 if ports cannot be reserved. */
-    Address address(int index) {
+    /** Returns the address of the node on this machine, which has port 0 if ports cannot be reserved. */
+    Address address(int machine) {
         if (!CAN_RESERVE) {
             return new Address(HOST, 0);
         }
-        while (reservations.size() <= index) {
+        while (reservations.size() <= machine) {
             reservations.add(reserve());
         }
-        return new Address(HOST, reservations.get(index).getLocalPort());
+        return new Address(HOST, reservations.get(machine).getLocalPort());
     }
 
     private static Socket reserve() {

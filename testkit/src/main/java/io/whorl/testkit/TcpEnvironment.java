@@ -29,8 +29,8 @@ final class TcpEnvironment implements TestClusterEnvironment {
     }
 
     @Override
-    public Address address(int index) {
-        return ports.address(index);
+    public Address address(int machine) {
+        return ports.address(machine);
     }
 
     @Override
@@ -39,8 +39,8 @@ final class TcpEnvironment implements TestClusterEnvironment {
     }
 
     @Override
-    public void onNodeOpened(int index, Address address) {
-        if (index == 0) {
+    public void onNodeOpened(int machine, Address address) {
+        if (machine == 0) {
             contactPoint = Optional.of(address);
         }
     }
@@ -72,8 +72,8 @@ final class TcpEnvironment implements TestClusterEnvironment {
     }
 
     @Override
-    public Optional<Path> directory(int index) {
-        return directories.directory(index);
+    public Optional<Path> directory(int machine) {
+        return directories.directory(machine);
     }
 
     @Override

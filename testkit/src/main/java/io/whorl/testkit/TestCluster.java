@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * A Whorl cluster inside this JVM, for tests. A test can crash and restart nodes, and partition and heal the network.
@@ -48,11 +49,14 @@ import java.util.TreeSet;
  */
 public class TestCluster implements AutoCloseable {
     private final TestClusterConfig config;
-    private final List<TestClusterNode> nodes = new ArrayList<>();
+    private final List<TestClusterNode> nodes = new CopyOnWriteArrayList<>();
     private final LinkTracker links = new LinkTracker();
     private final LoopbackPorts ports = new LoopbackPorts();
     private final TestClusterClients clients = new TestClusterClients(links.zones(), this::connect);
     private TestClusterEnvironment environment;
+
+    /** The number of the next unused machine; see {@link TestClusterNode}. */
+    private int machines;
 
     TestCluster(TestClusterConfig config) {
         this.config = config;
@@ -94,8 +98,8 @@ public class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Returns a running node. A restart or a reset creates a new instance, so get the node and its bucket handles again
-     * afterwards.
+     * Returns a running node. A restart, {@link #replaceOneByOne} or a reset creates a new instance, so get the node and
+     * its bucket handles again afterwards.
      *
      * @throws IllegalStateException if the cluster or the node is not running
      */
@@ -202,8 +206,13 @@ public class TestCluster implements AutoCloseable {
         if (node.isRunning()) {
             node.stop();
         }
-        node.open(environment);
-        node.awaitReady();
+        node.restart(
+                environment,
+                nodes.stream()
+                        .filter(other -> other != node)
+                        .map(TestClusterNode::address)
+                        .filter(Objects::nonNull)
+                        .toList());
         links.awaitConnectivity(nodes);
     }
 
@@ -221,6 +230,49 @@ public class TestCluster implements AutoCloseable {
                 node.whorl().awaitNextMayStop(DefaultTimeouts.forWait());
                 restart(node.index());
             }
+        }
+    }
+
+    /**
+     * Replaces every running node, as a rolling deployment does. For each in turn, it starts a node with an empty disk at a
+     * new address, waits until that node is ready, and closes the old one, which hands over its data.
+     *
+     * <p>A new node has the index, the zone and the weight of the old one. {@link #node} returns it before the old one
+     * begins to close, and other threads may call that method meanwhile. A {@linkplain #client() client} stays usable.
+     *
+     * @throws IllegalStateException if the cluster is not running, or not {@linkplain TestClusterBuilder#ephemeral ephemeral}
+     * @throws StartFailedException if a new node does not become ready. The node that it should replace keeps running
+     */
+    public void replaceOneByOne() {
+        runningEnvironment();
+        if (!config.ephemeral()) {
+            throw new IllegalStateException(
+                    "only ephemeral nodes hand over their data when they close; build the cluster with ephemeral(), or call restartOneByOne()");
+        }
+        for (TestClusterNode old : List.copyOf(nodes)) {
+            if (old.isRunning()) {
+                nodes.set(old.index(), startSuccessor(old));
+                try {
+                    clients.refreshMembers();
+                    old.stop();
+                } finally {
+                    old.destroy();
+                }
+                links.awaitConnectivity(nodes);
+            }
+        }
+    }
+
+    private TestClusterNode startSuccessor(TestClusterNode old) {
+        TestClusterNode successor = old.successor(machines++, addressesExcept(size()));
+        links.zones().add(environment.address(successor.machine()), successor.zone());
+        try {
+            successor.open(environment);
+            successor.awaitReady();
+            return successor;
+        } catch (Throwable e) {
+            successor.destroy();
+            throw e;
         }
     }
 
@@ -259,7 +311,7 @@ public class TestCluster implements AutoCloseable {
     }
 
     private int join(Config memberConfig) {
-        TestClusterNode node = new TestClusterNode(size(), config, memberConfig, addressesExcept(size()));
+        TestClusterNode node = new TestClusterNode(size(), machines++, config, memberConfig, addressesExcept(size()));
         add(node);
         node.open(environment);
         node.awaitReady();
@@ -269,7 +321,8 @@ public class TestCluster implements AutoCloseable {
 
     private void add(TestClusterNode node) {
         nodes.add(node);
-        links.zones().add(environment.address(node.index()), node.zone());
+        machines = Math.max(machines, node.machine() + 1);
+        links.zones().add(environment.address(node.machine()), node.zone());
     }
 
     private List<Address> addressesExcept(int index) {
@@ -390,7 +443,7 @@ public class TestCluster implements AutoCloseable {
         for (int from : first) {
             for (int to : second) {
                 environment.network().cutBoth(nodeAt(from).address(), nodeAt(to).address());
-                links.cut(from, to);
+                links.cut(nodeAt(from), nodeAt(to));
             }
         }
         links.awaitConnectivity(nodes);
@@ -552,6 +605,7 @@ public class TestCluster implements AutoCloseable {
         clients.reset();
         nodes.forEach(TestClusterNode::destroy);
         nodes.clear();
+        machines = 0;
         links.heal();
         links.zones().clear();
         if (environment != null) {
@@ -566,6 +620,7 @@ public class TestCluster implements AutoCloseable {
         try {
             for (int i = 0; i < config.size(); i++) {
                 TestClusterNode node = new TestClusterNode(
+                        i,
                         i,
                         config,
                         config.memberConfig(i),

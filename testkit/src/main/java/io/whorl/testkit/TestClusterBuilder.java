@@ -13,9 +13,13 @@ public final class TestClusterBuilder {
 
     private static final int MAX_NODES = 100;
 
+    /** Stands for any longer time, which could overflow in nanoseconds. */
+    private static final Duration MAX_DOWNTIME = Duration.ofDays(36_500);
+
     private final int size;
     private boolean rocksDb;
     private boolean tcp;
+    private boolean ephemeral;
     private int partitions = 32;
     private int lanes = 1;
     private Duration requestTimeout = DefaultTimeouts.forRequest();
@@ -48,6 +52,16 @@ public final class TestClusterBuilder {
      */
     public TestClusterBuilder overTcp() {
         this.tcp = true;
+        return this;
+    }
+
+    /**
+     * Makes all nodes {@linkplain io.whorl.WhorlBuilder#ephemeral ephemeral}, as {@link TestCluster#replaceOneByOne} requires.
+     * A node that is stopped then hands over its data and leaves, and after a restart it joins as a new member. A node that
+     * joins is ready only when it has its share of the data. By default, nodes are not ephemeral.
+     */
+    public TestClusterBuilder ephemeral() {
+        this.ephemeral = true;
         return this;
     }
 
@@ -119,7 +133,7 @@ public final class TestClusterBuilder {
         if (downtime.isNegative() || downtime.isZero()) {
             throw new IllegalArgumentException("removeAfter must be positive, but was " + DurationText.of(downtime));
         }
-        this.removeAfter = Optional.of(downtime);
+        this.removeAfter = Optional.of(downtime.compareTo(MAX_DOWNTIME) > 0 ? MAX_DOWNTIME : downtime);
         return this;
     }
 
@@ -144,6 +158,7 @@ public final class TestClusterBuilder {
                 size,
                 rocksDb,
                 tcp,
+                ephemeral,
                 partitions,
                 lanes,
                 requestTimeout,

@@ -54,6 +54,11 @@ final class TestClusterClients {
         return connected;
     }
 
+    /** Lets the clients learn of new members. In production, a DNS name would lead them there. */
+    void refreshMembers() {
+        clients.stream().filter(connected -> !connected.isClosed()).forEach(ConnectedClient::members);
+    }
+
     void renewLocksBeforeSkip(long nanos) {
         clients.forEach(connected -> connected.renewLocksBeforeSkip(nanos));
     }

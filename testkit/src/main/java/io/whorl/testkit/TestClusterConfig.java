@@ -22,6 +22,7 @@ record TestClusterConfig(
         int size,
         boolean rocksDb,
         boolean tcp,
+        boolean ephemeral,
         int partitions,
         int lanes,
         Duration requestTimeout,
@@ -66,6 +67,8 @@ record TestClusterConfig(
                 .with(NodeOptions.CONTACT_POINTS, contactPoints)
                 .with(NodeOptions.FOUNDING_NODES, size)
                 .with(NodeOptions.PARTITIONS, partitions)
+                .with(NodeOptions.EPHEMERAL, ephemeral)
+                .with(HostOptions.LEAVE_TIMEOUT, DefaultTimeouts.forWait())
                 .withIfPresent(HostOptions.DATA_DIRECTORY, directory)
                 .with(HostOptions.REQUEST_TIMEOUT, requestTimeout)
                 .with(HostOptions.START_TIMEOUT, DefaultTimeouts.forWait())

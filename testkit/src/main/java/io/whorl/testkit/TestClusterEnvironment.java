@@ -12,7 +12,7 @@ import java.util.concurrent.ThreadFactory;
 interface TestClusterEnvironment extends AutoCloseable {
 
     /** Returns the listen address for a node's first start. */
-    Address address(int index);
+    Address address(int machine);
 
     /**
      * Returns the address of node 0, which is the contact point of all nodes, or empty if it is not known until node 0
@@ -21,7 +21,7 @@ interface TestClusterEnvironment extends AutoCloseable {
     Optional<Address> contactPoint();
 
     /** Records that a node has opened and listens on this address. */
-    void onNodeOpened(int index, Address address);
+    void onNodeOpened(int machine, Address address);
 
     /** Creates the transport of a node. */
     Transport transport(Address address, ThreadFactory threads, NodeMemory memory);
@@ -43,7 +43,7 @@ interface TestClusterEnvironment extends AutoCloseable {
     void heal();
 
     /** Returns a node's data directory, or empty if the node keeps its data in memory. */
-    Optional<Path> directory(int index);
+    Optional<Path> directory(int machine);
 
     /** Closes the network and deletes the data. The caller must close the nodes first. */
     @Override

@@ -1,6 +1,7 @@
 package io.whorl.testkit;
 
 import io.whorl.Whorl;
+import io.whorl.api.StartFailedException;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.node.Node;
@@ -33,6 +34,7 @@ final class TestClusterNode {
     private static final long MILLISECOND = 1_000_000L;
 
     private final int index;
+    private final int machine;
     private final TestClusterConfig clusterConfig;
     private Config memberConfig;
     private HeapStorageEngine memory = new HeapStorageEngine();
@@ -42,11 +44,18 @@ final class TestClusterNode {
     private volatile EmbeddedNode node;
     private NodePause pause;
 
+    /** The result of {@link #hasEndedMembership} in the snapshot from which the node was restored. */
+    private boolean wasFormerMember;
+
     /**
+     * @param machine the number that selects the address and the directory. A {@linkplain #successor successor} has the
+     *     index of the node that it replaces, but another machine
      * @param contactPoints the addresses at which the node discovers the cluster; empty for the node that bootstraps it
      */
-    TestClusterNode(int index, TestClusterConfig clusterConfig, Config memberConfig, List<Address> contactPoints) {
+    TestClusterNode(
+            int index, int machine, TestClusterConfig clusterConfig, Config memberConfig, List<Address> contactPoints) {
         this.index = index;
+        this.machine = machine;
         this.clusterConfig = clusterConfig;
         this.memberConfig = memberConfig;
         this.contactPoints = contactPoints;
@@ -58,13 +67,14 @@ final class TestClusterNode {
             TestClusterConfig clusterConfig,
             TestClusterSnapshot.TestNodeSnapshot snapshot,
             TestClusterEnvironment clusterEnvironment) {
-        TestClusterNode node =
-                new TestClusterNode(index, clusterConfig, snapshot.memberConfig(), snapshot.contactPoints());
+        TestClusterNode node = new TestClusterNode(
+                index, snapshot.machine(), clusterConfig, snapshot.memberConfig(), snapshot.contactPoints());
         node.address = snapshot.address();
+        node.wasFormerMember = snapshot.formerMember();
         node.memory = snapshot.memory().copy();
         snapshot.directory()
                 .ifPresent(from -> TestClusterSnapshot.copy(
-                        from, clusterEnvironment.directory(index).orElseThrow()));
+                        from, clusterEnvironment.directory(snapshot.machine()).orElseThrow()));
         return node;
     }
 
@@ -80,15 +90,30 @@ final class TestClusterNode {
                 environment.disk.checkpoint(directory.toString());
                 TemporaryDirectories.remove(directory.resolve("CHECKPOINT"));
             } else {
-                TestClusterSnapshot.copy(clusterEnvironment.directory(index).orElseThrow(), directory);
+                TestClusterSnapshot.copy(clusterEnvironment.directory(machine).orElseThrow(), directory);
             }
         });
         return new TestClusterSnapshot.TestNodeSnapshot(
-                memberConfig, contactPoints, address, running, memory.copy(), to);
+                machine, memberConfig, contactPoints, address, running, hasEndedMembership(), memory.copy(), to);
     }
 
     int index() {
         return index;
+    }
+
+    int machine() {
+        return machine;
+    }
+
+    /** Creates a node with the same index, zone and weight on another machine, without starting it. */
+    TestClusterNode successor(int newMachine, List<Address> members) {
+        return new TestClusterNode(
+                index, newMachine, clusterConfig, memberConfig.without(NodeOptions.REPLACES), members);
+    }
+
+    /** Returns false for a node that has been down since it was restored from a snapshot. */
+    boolean wasOpened() {
+        return node != null;
     }
 
     Address address() {
@@ -118,18 +143,56 @@ final class TestClusterNode {
 
     /** Starts the node with its stored data, without waiting until it is ready. */
     void open(TestClusterEnvironment clusterEnvironment) {
-        Address listen = address == null ? clusterEnvironment.address(index) : address;
+        Address listen = address == null ? clusterEnvironment.address(machine) : address;
         Config config = clusterConfig
-                .nodeConfig(listen, contactPoints, clusterEnvironment.directory(index), memberConfig)
+                .nodeConfig(listen, contactPoints, clusterEnvironment.directory(machine), memberConfig)
                 .with(NodeOptions.SKIPPED_TIME, clusterEnvironment.skips());
         environment = new CrashableEnvironment(clusterEnvironment);
         node = EmbeddedNode.open(config, environment);
         address = Address.parse(node.address());
-        clusterEnvironment.onNodeOpened(index, address);
+        clusterEnvironment.onNodeOpened(machine, address);
     }
 
     void awaitReady() {
         node.awaitReady();
+    }
+
+    /**
+     * Starts a node that is down, and waits until it is ready. As in production, an ephemeral node whose membership has
+     * ended joins as a new one.
+     */
+    void restart(TestClusterEnvironment clusterEnvironment, List<Address> others) {
+        if (clusterConfig.ephemeral()) {
+            // The nodes through which it has joined may have been replaced.
+            contactPoints = others;
+        }
+        if (!hasEndedMembership()) {
+            open(clusterEnvironment);
+            try {
+                awaitReady();
+                return;
+            } catch (StartFailedException e) {
+                if (!node.canJoinAfresh()) {
+                    throw e;
+                }
+            }
+        }
+        memberConfig = memberConfig.without(NodeOptions.REPLACES);
+        eraseDisk(clusterEnvironment, others, Optional.empty());
+        open(clusterEnvironment);
+        awaitReady();
+    }
+
+    /** Returns true if the node is ephemeral, and knows that it has left or was removed. */
+    private boolean hasEndedMembership() {
+        if (!wasOpened()) {
+            return wasFormerMember;
+        }
+        return clusterConfig.ephemeral()
+                && knownState()
+                        .filter(state ->
+                                !state.unremovedIds().contains(protocol().id()))
+                        .isPresent();
     }
 
     void crash() {
@@ -179,7 +242,7 @@ final class TestClusterNode {
         memberConfig = memberConfig.withIfPresent(NodeOptions.REPLACES, lostMember);
         memory.close();
         memory = new HeapStorageEngine();
-        clusterEnvironment.directory(index).ifPresent(TemporaryDirectories::remove);
+        clusterEnvironment.directory(machine).ifPresent(TemporaryDirectories::remove);
         contactPoints = others;
     }
 
@@ -191,6 +254,10 @@ final class TestClusterNode {
     /** Closes the node permanently, without waiting for requests in flight. */
     void destroy() {
         resume();
+        if (clusterConfig.ephemeral() && isRunning()) {
+            // Closing would begin a handover, and warn that it is incomplete.
+            crash();
+        }
         if (node != null) {
             node.close(Duration.ZERO);
         }

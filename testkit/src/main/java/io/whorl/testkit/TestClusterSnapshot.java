@@ -32,10 +32,12 @@ record TestClusterSnapshot(List<TestNodeSnapshot> nodes, TemporaryDirectories di
      * @param directory a copy of the node's data directory; empty if the node keeps its data in memory
      */
     record TestNodeSnapshot(
+            int machine,
             Config memberConfig,
             List<Address> contactPoints,
             Address address,
             boolean running,
+            boolean formerMember,
             HeapStorageEngine memory,
             Optional<Path> directory) {}
 

@@ -43,6 +43,7 @@ class ConcurrentBootstrapTest {
                 NODES,
                 false,
                 false,
+                false,
                 8,
                 1,
                 Waits.LIMIT,
@@ -59,7 +60,7 @@ class ConcurrentBootstrapTest {
             List<Integer> order = new ArrayList<>(List.of(0, 1, 2));
             Collections.shuffle(order, random);
             for (int index : order) {
-                nodes.add(new TestClusterNode(index, config, config.memberConfig(index), contactPoints));
+                nodes.add(new TestClusterNode(index, index, config, config.memberConfig(index), contactPoints));
             }
             CyclicBarrier barrier = new CyclicBarrier(NODES);
             List<Future<?>> starting = new ArrayList<>();

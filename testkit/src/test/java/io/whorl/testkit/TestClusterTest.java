@@ -13,6 +13,7 @@ import io.whorl.api.Outcome;
 import io.whorl.api.WhorlException;
 import io.whorl.api.WriteOptions;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -194,6 +195,15 @@ class TestClusterTest {
 
             single.stop(0);
             assertThat(node.toString()).endsWith(", stopped]");
+        }
+    }
+
+    @Test
+    void accepts_an_unlimited_time_before_a_removal() {
+        try (TestCluster patient = TestCluster.builder(1)
+                .removeAfter(ChronoUnit.FOREVER.getDuration())
+                .start()) {
+            assertThat(patient.isRunning(0)).isTrue();
         }
     }
 }
