@@ -20,6 +20,7 @@
     <whorl.module.name>io.whorl.json</whorl.module.name>
     <whorl.phase.module-info>package</whorl.phase.module-info>
     <maven.jar.forceCreation>true</maven.jar.forceCreation>
+    <json.test.classes>test-classes</json.test.classes>
   </properties>
 
   <dependencies>
@@ -72,6 +73,7 @@
   </dependencies>
 
   <build>
+    <testOutputDirectory>${project.build.directory}/${json.test.classes}</testOutputDirectory>
     <plugins>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
@@ -79,4 +81,51 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Kotlin's compiler is a large download, so the tests in Kotlin run only with the slow tests. -->
+    <profile>
+      <id>kotlin-tests</id>
+      <activation>
+        <property>
+          <name>tests</name>
+          <value>all</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>com.fasterxml.jackson.module</groupId>
+          <artifactId>jackson-module-kotlin</artifactId>
+          <version>${jackson.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <properties>
+        <!-- A later build without this profile must not find test classes that it cannot load. -->
+        <json.test.classes>test-classes-with-kotlin</json.test.classes>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jetbrains.kotlin</groupId>
+            <artifactId>kotlin-maven-plugin</artifactId>
+            <version>2.1.21</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>test-compile</goal>
+                </goals>
+                <configuration>
+                  <jvmTarget>17</jvmTarget>
+                  <sourceDirs>
+                    <sourceDir>${project.basedir}/src/test/kotlin</sourceDir>
+                  </sourceDirs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

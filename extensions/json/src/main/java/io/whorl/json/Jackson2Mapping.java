@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,13 +30,13 @@ final class Jackson2Mapping<T> implements JsonMapping<T> {
     private final ObjectReader reader;
 
     /** @param inspector the mapper for {@link #writeAllProperties}: the same one, or a copy with {@link EmptyValueInclusion} */
-    Jackson2Mapping(ObjectMapper mapper, ObjectMapper inspector, JavaType type) {
+    Jackson2Mapping(ObjectMapper mapper, ObjectMapper inspector, ObjectReader reader, JavaType type) {
         this.type = type;
         this.writer = mapper.writerFor(type);
         this.typedInspector = inspector.writerFor(type);
         this.untypedInspector = inspector.writer();
         this.hasOwnInspector = inspector != mapper;
-        this.reader = mapper.readerFor(type);
+        this.reader = reader.forType(type);
     }
 
     @Override
@@ -87,9 +88,23 @@ final class Jackson2Mapping<T> implements JsonMapping<T> {
         try (JsonParser parser = new Jackson2ExactParser(reader.createParser(json))) {
             return reader.readValue(parser);
         } catch (InvalidDefinitionException e) {
+            checkKotlinModule(e.getType() == null ? null : e.getType().getRawClass());
             throw JsonErrors.notConstructible(typeName(), e);
+        } catch (MismatchedInputException e) {
+            // Without the module, Jackson expects a class with one property to be stored as that property alone.
+            if (String.valueOf(e.getMessage()).contains("property-based Creator")) {
+                checkKotlinModule(e.getTargetType());
+            }
+            throw mismatch(e);
         } catch (IOException | NumberFormatException e) {
             throw mismatch(e);
+        }
+    }
+
+    private void checkKotlinModule(Class<?> failed) {
+        if (KotlinSupport.isMissingFor(
+                failed, reader.getConfig().getAnnotationIntrospector().allIntrospectors())) {
+            throw JsonErrors.kotlinModuleMissing(failed, "com.fasterxml.jackson.module");
         }
     }
 

@@ -15,6 +15,7 @@ import tools.jackson.databind.ObjectMapper;
 import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.exc.InvalidDefinitionException;
+import tools.jackson.databind.exc.MismatchedInputException;
 import tools.jackson.databind.exc.UnrecognizedPropertyException;
 
 /** Converts a type with a mapper of Jackson 3. */
@@ -73,9 +74,23 @@ final class Jackson3Mapping<T> implements JsonMapping<T> {
         try (JsonParser parser = new Jackson3ExactParser(reader.createParser(json))) {
             return reader.readValue(parser);
         } catch (InvalidDefinitionException e) {
+            checkKotlinModule(e.getType() == null ? null : e.getType().getRawClass());
             throw JsonErrors.notConstructible(typeName(), e);
+        } catch (MismatchedInputException e) {
+            // Without the module, Jackson expects a class with one property to be stored as that property alone.
+            if (String.valueOf(e.getMessage()).contains("property-based Creator")) {
+                checkKotlinModule(e.getTargetType());
+            }
+            throw mismatch(e);
         } catch (JacksonException | NumberFormatException e) {
             throw mismatch(e);
+        }
+    }
+
+    private void checkKotlinModule(Class<?> failed) {
+        if (KotlinSupport.isMissingFor(
+                failed, reader.getConfig().getAnnotationIntrospector().allIntrospectors())) {
+            throw JsonErrors.kotlinModuleMissing(failed, "tools.jackson.module");
         }
     }
 

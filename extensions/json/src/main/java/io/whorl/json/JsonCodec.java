@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -35,6 +36,10 @@ import java.util.Objects;
  * bean's property must be a public field, or have a getter and either a setter or a field of the same name. Other fields
  * are not restored. A {@code java.sql.Timestamp} keeps its nanoseconds, except in a key or with {@code @JsonFormat}.
  *
+ * <p>If the application has {@code com.fasterxml.jackson.module:jackson-module-kotlin}, the default mapper also supports
+ * Kotlin's data classes. It names their properties as those of a bean, so {@code isActive} is stored as {@code "active"}.
+ * A property that stored values lack must have a default value, or be nullable or primitive.
+ *
  * <p>With any mapper, the codec reads each value back before it is stored. It rejects a value that Jackson cannot read,
  * or that would lose a property, as a subclass does without {@code @JsonTypeInfo}. A decimal number in an {@code Object}
  * or a {@code Number} is read as a {@code Double} if that keeps its digits, and otherwise as a {@code BigDecimal}. A
@@ -50,10 +55,11 @@ import java.util.Objects;
  */
 public final class JsonCodec<T> implements Codec<T> {
     /** Lacks {@link ExactTimestamps}, because other bytes would not find the stored keys. */
-    private static final ObjectMapper KEY_MAPPER = defaultMapper();
+    private static final ObjectMapper KEY_MAPPER = KotlinSupport.addTo(defaultMapper());
 
-    private static final ObjectMapper DEFAULT_MAPPER = valueMapper();
-    private static final ObjectMapper INSPECTOR = valueMapper().setAnnotationIntrospector(new EmptyValueInclusion());
+    private static final ObjectMapper DEFAULT_MAPPER = KotlinSupport.addTo(valueMapper());
+    private static final ObjectMapper INSPECTOR =
+            KotlinSupport.addTo(valueMapper().setAnnotationIntrospector(new EmptyValueInclusion()));
 
     private final JsonMapping<T> mapping;
     private final RoundTripCheck<T> check;
@@ -62,11 +68,12 @@ public final class JsonCodec<T> implements Codec<T> {
     private JsonCodec(ObjectMapper mapper, Type declared) {
         JavaType type = mapper.constructType(declared);
         if (mapper == DEFAULT_MAPPER) {
-            this.mapping = new Jackson2Mapping<>(mapper, INSPECTOR, type);
+            this.mapping = new Jackson2Mapping<>(mapper, INSPECTOR, strictReader(mapper), type);
             this.check = new RoundTripCheck<>(mapping, JsonContent.EXACT_TEXT, declared);
-            this.keys = new JsonKeyCodec<>(new Jackson2Mapping<>(KEY_MAPPER, KEY_MAPPER, type));
+            this.keys =
+                    new JsonKeyCodec<>(new Jackson2Mapping<>(KEY_MAPPER, KEY_MAPPER, strictReader(KEY_MAPPER), type));
         } else {
-            this.mapping = new Jackson2Mapping<>(mapper, mapper, type);
+            this.mapping = new Jackson2Mapping<>(mapper, mapper, mapper.reader(), type);
             this.check = new RoundTripCheck<>(mapping, JsonContent.ANY_TEXT, declared);
             this.keys = new JsonKeyCodec<>(mapping);
         }
@@ -94,6 +101,14 @@ public final class JsonCodec<T> implements Codec<T> {
         return new JsonCodec<>(mapper, Objects.requireNonNull(type, "type").getType());
     }
 
+    /**
+     * Returns a reader that rejects text after the value. The mapper itself must accept it, because deserializers call
+     * the mapper for a part of a value, as those of Kotlin's value classes do.
+     */
+    private static ObjectReader strictReader(ObjectMapper mapper) {
+        return mapper.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    }
+
     private static ObjectMapper valueMapper() {
         boolean hasTimestamps = ModuleLayer.boot().findModule("java.sql").isPresent();
         return hasTimestamps ? defaultMapper().registerModule(ExactTimestamps.module()) : defaultMapper();
@@ -116,7 +131,6 @@ public final class JsonCodec<T> implements Codec<T> {
                 // Otherwise a second getter of the same list adds its elements again whenever the value is read.
                 .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
                 .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
                 .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
                 // These two make a date with a zone or an offset equal to the one that was written.

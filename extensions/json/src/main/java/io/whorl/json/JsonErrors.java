@@ -13,6 +13,7 @@ final class JsonErrors {
 
     private static final String OTHER_WRITER =
             "Another codec or an incompatible version of the type may have written them";
+    private static final String KOTLIN_MODULE = "jackson-module-kotlin";
     private static final int MAX_PATH_CHARS = 80;
 
     private JsonErrors() {}
@@ -25,7 +26,17 @@ final class JsonErrors {
         return new IllegalArgumentException("Jackson cannot create a " + type + "; see the cause", cause);
     }
 
-    static IllegalArgumentException writtenButUnreadable(String type, Exception cause) {
+    /** @param group the Maven group of the module, which differs between Jackson 2 and 3 */
+    static IllegalArgumentException kotlinModuleMissing(Class<?> type, String group) {
+        return new IllegalArgumentException("Jackson cannot create the Kotlin class " + type.getName()
+                + ". Add the dependency " + group + ":" + KOTLIN_MODULE
+                + ". If you pass your own mapper, also register the module with it");
+    }
+
+    static IllegalArgumentException writtenButUnreadable(String type, IllegalArgumentException cause) {
+        if (String.valueOf(cause.getMessage()).contains(KOTLIN_MODULE)) {
+            return cause;
+        }
         return new IllegalArgumentException(
                 "Jackson can write this " + type + " but cannot read it back; see the cause. If it cannot create an"
                         + " object, use a record, add a constructor without parameters, or name the subtypes of an"
@@ -70,6 +81,9 @@ final class JsonErrors {
         }
         if (message.contains(BYTE_RANGE)) {
             return BYTE_RANGE;
+        }
+        if (message.contains("which is a non-nullable type")) {
+            return "The field is missing or null. Give the Kotlin property a default value, or make it nullable";
         }
         if (message.contains("StreamReadConstraints")) {
             return "A number, a name, a text or the nesting exceeds the mapper's StreamReadConstraints";
