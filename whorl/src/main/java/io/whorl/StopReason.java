@@ -29,7 +29,10 @@ public record StopReason(Kind kind, String message, Optional<Throwable> cause) {
         REMOVED,
         /** The node could not join or bootstrap a cluster. */
         START_FAILED,
-        /** The node hit an I/O error or a broken invariant, and stopped itself instead of continuing to serve. */
+        /**
+         * The node hit an I/O error or a broken invariant, and stopped itself instead of continuing to serve. An ephemeral node also
+         * reports this if it was closed, and could not hand over what may be the last copy of some data.
+         */
         FAILED
     }
 }

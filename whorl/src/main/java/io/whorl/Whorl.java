@@ -135,8 +135,10 @@ public interface Whorl extends BucketOperations, NodeOperations, AutoCloseable {
      * their next page, and calls that wait for something else, such as a lock, stop waiting.
      *
      * <p>An {@linkplain WhorlBuilder#ephemeral ephemeral} node first hands over its vote and its data, and leaves the cluster.
-     * It serves requests meanwhile. It gives up after {@link WhorlBuilder#leaveTimeout}, or as soon as no member stays. Whether
-     * or not it has left, {@link #stopped} reports {@code CLOSED}.
+     * It serves requests meanwhile. It ends after {@link WhorlBuilder#leaveTimeout} if the other members can rebuild the
+     * rest, and at once if no member stays. While it may have the last copy of some data, it continues for as long as the handover
+     * makes progress. If there is none for {@link WhorlBuilder#startTimeout}, the node ends, and {@link #stopped} reports
+     * {@code FAILED} instead of {@code CLOSED}.
      *
      * @throws IllegalStateException if called on one of the node's internal threads
      */

@@ -394,8 +394,9 @@ public final class WhorlBuilder {
 
     /**
      * Sets how long {@link Whorl#close()} of an {@linkplain #ephemeral ephemeral} node hands over data. After that, the node
-     * closes, and the other members rebuild the rest. Allow ten seconds more before the process is killed. At most a day;
-     * default 20 s.
+     * closes, and the other members rebuild the rest. A node that may have the last copy of some data continues beyond this
+     * time, as when several instances stop together. So let the platform wait for a whole handover before it kills the process.
+     * At most a day; default 20 s.
      */
     public WhorlBuilder leaveTimeout(Duration timeout) {
         return set(HostOptions.LEAVE_TIMEOUT, timeout);

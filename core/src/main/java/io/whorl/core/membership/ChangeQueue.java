@@ -207,7 +207,7 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
                 continue;
             }
             Optional<Failure> objection = ClusterLevelCheck.objection(known, entry.change, context)
-                    .or(() -> RemovalCheck.objection(known, entry.change, entry.safeguard));
+                    .or(() -> RemovalCheck.objection(known, entry.change, entry.safeguard, departures));
             if (objection.isPresent()) {
                 queue.remove(entry.key);
                 entry.callback.onFailed(objection.get());

@@ -12,6 +12,9 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.LastCopyCheck;
+import io.whorl.core.ring.state.MemberFacts;
+import io.whorl.core.ring.state.RemovalRule;
 import io.whorl.core.ring.state.Safeguard;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * lane.
  *
  * <p>If the joining node has the address of a disconnected member, it replaces that member. Unless the node names the
- * member in {@code replaces}, the replacement must pass the {@link LastCopyCheck}. A member that has closed
+ * member in {@code replaces}, the replacement must pass the {@link RemovalRule}. A member that has closed
  * without a data directory is replaced from any address, and so is an absent ephemeral one. The voter that proposes the
  * admission decides that.
  */
@@ -126,11 +129,53 @@ final class JoinHandler {
         if (inFlight.contains(joiner.id())) {
             return;
         }
-        if (declaredLost.isPresent() || sameAddress.isEmpty()) {
+        if (declaredLost.isEmpty() && shrinksPairFirst(state, joiner)) {
+            context.send(
+                    from,
+                    new ClusterMessage.JoinDeferred(
+                            "the other of the two members is gone, and its slots are removed first"));
+        } else if (declaredLost.isPresent() || sameAddress.isEmpty()) {
             admit(from, request, declaredLost, Safeguard.NONE);
         } else {
             replace(from, request, sameAddress.get());
         }
+    }
+
+    /**
+     * Returns true if the admission has to wait until this node is alone, and requests the other member's removal when that is
+     * due. One of two replicas of a register can continue alone, but is no majority from which the other could be rebuilt.
+     */
+    private boolean shrinksPairFirst(ClusterState state, Member joiner) {
+        if (state.members().size() != 2
+                || state.buckets().stream().noneMatch(bucket -> bucket.options().linearizable())) {
+            return false;
+        }
+        Member other = state.members().stream()
+                .filter(member -> !member.id().equals(self))
+                .findFirst()
+                .orElseThrow();
+        MemberFacts facts = context.factsOf(other.id(), MemberFacts.Occasion.WAITING_SUCCESSOR);
+        if (!facts.observer().wasInEveryMajority() || !state.voters().contains(self)) {
+            return false;
+        }
+        if (other.status() == Member.MembershipStatus.REMOVED) {
+            return true;
+        }
+        if (!facts.isEphemeral()
+                || context.isResponsive(other.id())
+                || !other.zone().equals(joiner.zone())) {
+            return false;
+        }
+        RemovalRule.RemovalVerdict verdict = RemovalRule.decide(state, facts);
+        if (verdict.isPermitted()) {
+            inFlight.add(joiner.id());
+            changes.change(
+                    new ClusterChange.Remove(other.id()),
+                    verdict.safeguard(),
+                    timeout,
+                    Callback.of(newer -> inFlight.remove(joiner.id()), failure -> inFlight.remove(joiner.id())));
+        }
+        return verdict.objection().isEmpty();
     }
 
     private void replace(NodeId from, DiscoverCluster request, NodeId member) {
@@ -139,16 +184,18 @@ final class JoinHandler {
             admit(from, request, Optional.of(member), Safeguard.NONE);
             return;
         }
-        Safeguard safeguard = LastCopyCheck.safeguardOf(member, Safeguard.WRITES, request.persistent(), context);
-        if (!objects(from, request, member, safeguard)) {
-            admit(from, request, Optional.of(member), safeguard);
+        MemberFacts.Occasion occasion =
+                request.persistent() ? MemberFacts.Occasion.EMPTY_DIRECTORY : MemberFacts.Occasion.EMPTY_MEMORY;
+        RemovalRule.RemovalVerdict verdict =
+                RemovalRule.decide(currentState.known(), context.factsOf(member, occasion));
+        if (!objects(from, request, member, verdict.objection())) {
+            admit(from, request, Optional.of(member), verdict.safeguard());
         }
     }
 
     /** Rejects or defers a node that may not replace the member at its address, and returns true in that case. */
-    private boolean objects(NodeId from, DiscoverCluster request, NodeId member, Safeguard safeguard) {
-        Optional<LastCopyCheck.Objection> objection =
-                LastCopyCheck.objection(currentState.known(), member, safeguard, context::isResponsive);
+    private boolean objects(
+            NodeId from, DiscoverCluster request, NodeId member, Optional<LastCopyCheck.Objection> objection) {
         if (objection.isEmpty()) {
             return request.damaged() && defersDamaged(from, member);
         }

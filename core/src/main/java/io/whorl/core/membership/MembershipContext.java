@@ -7,6 +7,7 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.Departures;
+import io.whorl.core.ring.state.MemberFacts;
 import io.whorl.core.spi.Lane;
 import java.util.List;
 import java.util.Optional;
@@ -61,8 +62,8 @@ public interface MembershipContext {
     /** Returns true if this node's data survives a restart. */
     boolean isPersistent();
 
-    /** Returns whether another member's data survives a restart; empty if this node has not learned that. */
-    Optional<Boolean> isPersistent(NodeId member);
+    /** Returns what this node knows about a member. */
+    MemberFacts factsOf(NodeId member, MemberFacts.Occasion occasion);
 
     /** Returns true if this node will not come back once it has stopped. */
     default boolean isEphemeral() {

@@ -38,6 +38,7 @@ import java.util.TreeMap;
  * told            for each member, ascending: i64 id, i64 incarnation, varint highest reported storage position;
  *                 see {@code RollbackGuard}
  * transient       i64 for each other member that is known to be ephemeral
+ * newcomer        present while this ephemeral node has never been ready
  * set-back        text: why another member rejected this storage; written by {@code RollbackGuard}
  * lost            data lost with removed members and not accepted yet; written by {@code DataLossStore}
  * m, partition    (a tag and an i32; written by {@code StoppedReads}) i64 the epoch in which the move began for which
@@ -58,6 +59,7 @@ public final class MembershipStore {
     private static final byte[] ROLLBACK_REASON = "set-back".getBytes(StandardCharsets.US_ASCII);
 
     private static final byte[] EPHEMERAL_MEMBERS = "transient".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] NEWCOMER = "newcomer".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] REPORTED = "reported".getBytes(StandardCharsets.US_ASCII);
 
     private final StorageEngine storage;
@@ -237,6 +239,19 @@ public final class MembershipStore {
         ByteWriter out = new ByteWriter();
         members.forEach(member -> out.i64(member.value()));
         write(EPHEMERAL_MEMBERS, out.toByteArray());
+    }
+
+    /** Returns true if this node has joined as an ephemeral one, and none of its incarnations has become ready. */
+    public boolean isNewcomer() {
+        return read(NEWCOMER).isPresent();
+    }
+
+    public void setNewcomer(boolean isNewcomer) {
+        if (isNewcomer) {
+            write(NEWCOMER, new byte[] {1});
+        } else {
+            storage.apply(new WriteBatch().delete(Space.META, NEWCOMER));
+        }
     }
 
     /** Returns why another member has rejected this storage as rolled back. Normally empty. */

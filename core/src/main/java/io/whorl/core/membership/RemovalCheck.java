@@ -9,6 +9,8 @@ import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.Departures;
 import io.whorl.core.ring.state.LastCopies;
+import io.whorl.core.ring.state.LastCopyCheck;
+import io.whorl.core.ring.state.MemberFacts;
 import io.whorl.core.ring.state.Safeguard;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -17,34 +19,45 @@ import java.util.function.Predicate;
  * A voter's check of the changes that give up replicas without an operator. Two such changes can each be safe, and lose data
  * together. They are therefore checked again for every proposal, against the state that the proposal succeeds.
  *
- * <p>The requester has checked that the other replicas respond. This check depends on the state alone, so all voters agree on it,
- * whichever of their links are cut.
+ * <p>The requester has checked that the other replicas respond. This check counts every replica except those of closed members, so a cut
+ * link of the voter does not prevent a removal.
  */
-final class RemovalCheck {
+public final class RemovalCheck {
     private static final Predicate<NodeId> EVERY_MEMBER = member -> true;
 
     private RemovalCheck() {}
 
     /** Returns true if the change may give up replicas. The check would not see the other changes of its epoch. */
     static boolean needsOwnEpoch(ClusterChange change, Departures departures) {
-        boolean hasPredecessors =
-                !departures.replaceable().isEmpty() || !departures.closed().isEmpty();
+        boolean hasPredecessors = !departures.unresponsive().isEmpty();
         return change.lostMember().isPresent()
                 || change instanceof ClusterChange.ExcludeSource
                 || (change instanceof ClusterChange.Admit && hasPredecessors);
     }
 
     /** Objects if the replicas that a change gives up are needed in this state. */
-    static Optional<Failure> objection(ClusterState state, ClusterChange change, Safeguard safeguard) {
+    public static Optional<Failure> objection(
+            ClusterState state, ClusterChange change, Safeguard safeguard, Departures departures) {
         Optional<String> reason = change instanceof ClusterChange.ExcludeSource exclude
                 ? objectionToExclusion(state, exclude.move())
-                : change.lostMember().flatMap(member -> objectionToRemoval(state, member, safeguard));
+                : change.lostMember()
+                        .flatMap(member -> copiesOf(member, state, change, departures)
+                                .objection(safeguard)
+                                .map(objection -> "member " + state.describe(member) + " " + objection.reason()));
         return reason.map(text -> Failure.of(FailureType.CHANGE_REFUSED, Outcome.NOT_APPLIED, text));
     }
 
-    private static Optional<String> objectionToRemoval(ClusterState state, NodeId member, Safeguard safeguard) {
-        return LastCopyCheck.objection(state, member, safeguard, EVERY_MEMBER)
-                .map(objection -> "member " + state.describe(member) + " " + objection.reason());
+    private static LastCopyCheck copiesOf(
+            NodeId member, ClusterState state, ClusterChange change, Departures departures) {
+        Predicate<NodeId> remains = other -> departures
+                .of(other)
+                .filter(facts -> facts.presence() == MemberFacts.Presence.CLOSED)
+                .isEmpty();
+        boolean wasInEveryMajority = departures
+                .of(member)
+                .filter(facts -> facts.observer().wasInEveryMajority())
+                .isPresent();
+        return new LastCopyCheck(state, member, remains, wasInEveryMajority && change instanceof ClusterChange.Remove);
     }
 
     private static Optional<String> objectionToExclusion(ClusterState state, ClusterChange.MoveId id) {

@@ -26,6 +26,7 @@ import io.whorl.core.node.runtime.ConnectionTable;
 import io.whorl.core.node.runtime.LivenessTable;
 import io.whorl.core.node.runtime.NodeContext;
 import io.whorl.core.node.runtime.NodeListener;
+import io.whorl.core.node.runtime.NodePhase;
 import io.whorl.core.node.runtime.Outbox;
 import io.whorl.core.node.runtime.Ports;
 import io.whorl.core.node.shard.ShardGroup;
@@ -41,6 +42,7 @@ import io.whorl.core.spi.RandomSource;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.version.HybridTimestamp;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * One node. This class creates the node's parts, starts them, and gives the host four narrow entry points: the
@@ -95,7 +97,7 @@ public final class Node implements Gateway, ShutdownControl {
         TransportListener listener =
                 new TransportListener(context, connections, outbox, shards, cluster.membership(), cluster.readiness());
         context.ports().transport().ifPresent(transport -> transport.start(listener));
-        context.lifecycle().markStarted();
+        context.lifecycle().enter(NodePhase.JOINING);
         cluster.start();
     }
 
@@ -247,8 +249,13 @@ public final class Node implements Gateway, ShutdownControl {
     }
 
     @Override
-    public void handOver(long timeoutNanos, Runnable done) {
-        context.ports().cluster().execute(() -> cluster.handOver(timeoutNanos, done));
+    public void beginHandover() {
+        context.guardedLane().execute(cluster::beginHandover);
+    }
+
+    @Override
+    public void handOver(long timeoutNanos, long maxStallNanos, Consumer<Optional<String>> done) {
+        context.ports().cluster().execute(() -> cluster.handOver(timeoutNanos, maxStallNanos, done));
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.whorl.core.node.runtime.ConnectionTable;
 import io.whorl.core.node.runtime.LivenessTable;
 import io.whorl.core.node.runtime.MemberSnapshot;
 import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.node.runtime.NodePhase;
 import io.whorl.core.node.runtime.Outbox;
 import io.whorl.core.node.shard.LaneStatus;
 import io.whorl.core.node.shard.ReplicaSnapshot;
@@ -88,9 +89,13 @@ public final class NodeMonitor {
         opened = previousShutdown;
     }
 
-    /** Returns true if the node was a member already when it started. Called on the cluster lane. */
-    public boolean hasRestarted() {
-        return cluster.membership().hasRestarted();
+    public NodePhase phase() {
+        return context.lifecycle().phase();
+    }
+
+    /** See {@link io.whorl.core.node.cluster.MembershipHost#wasRedundant}. */
+    public boolean wasRedundant() {
+        return cluster.membership().wasRedundant();
     }
 
     /** Returns the members that may never return. Called on the cluster lane. */

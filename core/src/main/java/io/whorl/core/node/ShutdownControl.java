@@ -1,18 +1,25 @@
 package io.whorl.core.node;
 
 import io.whorl.core.ring.NodeId;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The steps in which a host stops a node. Callable on any thread. */
 public interface ShutdownControl {
     /** Returns the node's identity; null if the node has not started. */
     NodeId id();
 
+    /** Makes an ephemeral node give away its vote and its data. It stays a member until {@link #handOver} is called. */
+    void beginHandover();
+
     /**
      * Makes an ephemeral node leave its cluster. The node serves requests meanwhile. Called at most once.
      *
-     * @param done run on the cluster lane when the node has left or has given up, which may be shortly after the timeout
+     * @param timeoutNanos the time after which the node gives up, provided that the other members can do without it
+     * @param maxStallNanos the time without progress after which the node gives up even with a last copy
+     * @param done run on the cluster lane when the node has left or given up. It receives an explanation if data may be lost
      */
-    void handOver(long timeoutNanos, Runnable done);
+    void handOver(long timeoutNanos, long maxStallNanos, Consumer<Optional<String>> done);
 
     /**
      * Drains the node before it is {@linkplain #close closed}: peers stop sending requests to it, and it completes the

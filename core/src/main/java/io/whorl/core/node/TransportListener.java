@@ -248,7 +248,7 @@ final class TransportListener implements Transport.Sink {
         }
         runOnClusterLane(() -> {
             membershipHost.failureDetector().onConnected(peer, peerIncarnation);
-            membershipHost.ephemeralRemoval().watch();
+            membershipHost.automaticRemoval().watch();
         });
         if (!readiness.isAnnounced()) {
             runOnClusterLane(readiness::announceIfConnected);
@@ -270,7 +270,7 @@ final class TransportListener implements Transport.Sink {
         runOnClusterLane(() -> {
             membershipHost.failureDetector().onDisconnected(peer, peerIncarnation, closed);
             membershipHost.rollbackGuard().persist();
-            membershipHost.ephemeralRemoval().watch();
+            membershipHost.automaticRemoval().watch();
         });
     }
 

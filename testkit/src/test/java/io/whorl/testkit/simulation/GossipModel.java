@@ -23,6 +23,7 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.MemberFacts;
 import io.whorl.core.ring.state.Safeguard;
 import io.whorl.core.ring.state.codec.ClusterStateCodec;
 import io.whorl.core.spi.Lane;
@@ -304,8 +305,18 @@ final class GossipModel {
         }
 
         @Override
-        public Optional<Boolean> isPersistent(NodeId member) {
-            return Optional.of(true);
+        public MemberFacts factsOf(NodeId member, MemberFacts.Occasion occasion) {
+            List<NodeId> responsive = membership.storedState().orElseThrow().memberIds().stream()
+                    .filter(this::isResponsive)
+                    .toList();
+            return new MemberFacts(
+                    member,
+                    occasion,
+                    MemberFacts.Presence.PRESENT,
+                    0,
+                    false,
+                    MemberFacts.Medium.DISK,
+                    new MemberFacts.Observer(responsive, false, false, false));
         }
 
         @Override

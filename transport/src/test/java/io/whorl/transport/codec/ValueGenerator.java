@@ -218,7 +218,9 @@ class ValueGenerator {
             new ClusterChange.CreateBucket("bucket", options()),
             new ChangeBucket("bucket", options()),
             new ClusterChange.DropBucket(1 + upTo(9)),
-            new ClusterChange.Admit(member(), flag() ? Optional.empty() : Optional.of(node())),
+            new ClusterChange.RevokeLeave(member()),
+            new ClusterChange.Admit(
+                    member().with(Member.MembershipStatus.ACTIVE), flag() ? Optional.empty() : Optional.of(node())),
             new ClusterChange.Relocate(node(), member().address()),
             new ClusterChange.Reweigh(node(), 1 + upTo(9)),
             new ClusterChange.LimitMoveBandwidth(positive()),

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Deletes a database that a {@link SelfReplacement} has set aside, if a {@link RebuildSpaceCheck} demands that. Such a database
- * may have writes that no other member has, so in every other case it is left to an operator. Runs on the cluster lane.
+ * Deletes a database that a {@link SelfReplacement} has set aside, if a {@link RebuildSpaceCheck} demands that, or if the
+ * cluster is known to have all its writes. In every other case it is left to an operator. Runs on the cluster lane.
  */
 final class DamagedFileCleanup {
 
@@ -38,6 +38,20 @@ final class DamagedFileCleanup {
 
     void start() {
         schedule(0, this::advance);
+    }
+
+    /** Deletes the databases of former members whose removal was safe, unless the cluster reports a loss. */
+    void discardRedundant() {
+        schedule(0, () -> {
+            if (node.monitor().dataLosses().isEmpty()) {
+                for (Path database : replacement.redundantDatabases(
+                        node.state().orElseThrow().id())) {
+                    LOG.info("Deleting the database {} of a former member, because the cluster has its data", database);
+                    replacement.setAside().discard(database);
+                }
+                deleteDiscardedFiles(() -> {});
+            }
+        });
     }
 
     /** Callable on any thread. */
@@ -72,9 +86,19 @@ final class DamagedFileCleanup {
         for (Path empty : replacement.emptyDatabases()) {
             replacement.setAside().discard(empty);
         }
+        deleteDiscardedFiles(this::checkSpace);
+    }
+
+    private void deleteDiscardedFiles(Runnable then) throws IOException {
         if (replacement.setAside().deleteDiscardedFile()) {
-            schedule(DELETE_PAUSE_NANOS, this::advance);
-        } else if (oldestDatabase().isPresent()) {
+            schedule(DELETE_PAUSE_NANOS, () -> deleteDiscardedFiles(then));
+        } else {
+            then.run();
+        }
+    }
+
+    private void checkSpace() {
+        if (oldestDatabase().isPresent()) {
             new RebuildSpaceCheck(
                             node,
                             node.monitor(),

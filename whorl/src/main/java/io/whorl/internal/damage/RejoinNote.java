@@ -1,11 +1,11 @@
 package io.whorl.internal.damage;
 
-import io.whorl.core.membership.LastCopyCheck;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.LastCopyCheck;
 import io.whorl.core.version.ByteReader;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.storage.directory.SealedFile;

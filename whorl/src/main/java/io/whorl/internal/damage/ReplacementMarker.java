@@ -17,7 +17,10 @@ enum ReplacementMarker {
     NOT_ADMITTED("NOT-ADMITTED"),
 
     /** The database of a former member has no records, registers or hints, so it is deleted once the node has joined again. */
-    EMPTY("EMPTY");
+    EMPTY("EMPTY"),
+
+    /** The member was removed while the remaining members had every write that it had acknowledged. */
+    REDUNDANT("REDUNDANT");
 
     private final String file;
 

@@ -1,11 +1,11 @@
 package io.whorl.internal.damage;
 
-import io.whorl.core.membership.LastCopyCheck;
 import io.whorl.core.node.Node;
 import io.whorl.core.node.NodeMonitor;
 import io.whorl.core.node.cluster.ReplicaSurvey;
 import io.whorl.core.node.shard.LaneStatus;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.LastCopyCheck;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.StorageException;
@@ -58,6 +58,18 @@ public final class ReplacementMonitor {
         cleanup.start();
         noteState();
         lane.schedule(POLL_NANOS, this::poll);
+    }
+
+    /** Called when an ephemeral node learns that it was removed. */
+    public void onRemoved() {
+        if (node.wasRedundant()) {
+            replacement.markRedundant();
+        }
+    }
+
+    /** Called when every replica of the cluster is complete, and no slot moves. */
+    public void onRebuilt() {
+        cleanup.discardRedundant();
     }
 
     /** Records the changes of the cluster since the last poll. Callable on any thread. */

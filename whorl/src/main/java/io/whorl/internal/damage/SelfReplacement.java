@@ -2,13 +2,13 @@ package io.whorl.internal.damage;
 
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
-import io.whorl.core.membership.LastCopyCheck;
 import io.whorl.core.membership.MembershipStore;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.LastCopyCheck;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
@@ -136,6 +136,9 @@ public final class SelfReplacement {
         if (StorageFailure.getUnlessCorrupt(() -> hasNoData(engine), damage -> false)) {
             ReplacementMarker.EMPTY.write(database);
         }
+        if (StorageFailure.getUnlessCorrupt(() -> hasEntries(engine, Space.HINTS), damage -> true)) {
+            ReplacementMarker.REDUNDANT.delete(database);
+        }
         note.write(database);
         engine.close();
         try {
@@ -155,11 +158,14 @@ public final class SelfReplacement {
     }
 
     private static boolean hasNoData(StorageEngine engine) {
-        try (StorageEngine.Cursor records = engine.scanOnce(Space.RECORDS, new byte[0], null);
-                StorageEngine.Cursor hints = engine.scanOnce(Space.HINTS, new byte[0], null)) {
-            return !records.next()
-                    && !hints.next()
-                    && StoredRegisters.all(engine).isEmpty();
+        return !hasEntries(engine, Space.RECORDS)
+                && !hasEntries(engine, Space.HINTS)
+                && StoredRegisters.all(engine).isEmpty();
+    }
+
+    private static boolean hasEntries(StorageEngine engine, Space space) {
+        try (StorageEngine.Cursor entries = engine.scanOnce(space, new byte[0], null)) {
+            return entries.next();
         }
     }
 
@@ -263,6 +269,23 @@ public final class SelfReplacement {
                 .filter(damaged -> RejoinNote.read(damaged)
                         .filter(note -> note.cluster().equals(cluster))
                         .isPresent())
+                .toList();
+    }
+
+    /** Records that the cluster has removed this member without giving up any of its writes. */
+    void markRedundant() {
+        ReplacementMarker.REDUNDANT.write(database);
+    }
+
+    /**
+     * Returns the databases of former members that the cluster has not needed, except for the last one that was set aside. That
+     * one stays for an operator who misses a write whose request had a lower quorum than its bucket.
+     */
+    List<Path> redundantDatabases(ClusterId cluster) {
+        List<Path> all = damagedDatabases(cluster);
+        return all.stream()
+                .limit(Math.max(0, all.size() - 1))
+                .filter(ReplacementMarker.REDUNDANT::isIn)
                 .toList();
     }
 

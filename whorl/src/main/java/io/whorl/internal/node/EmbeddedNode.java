@@ -474,8 +474,15 @@ public final class EmbeddedNode extends ClusterOperationsDelegate
 
     /** Returns true once the application has begun to close the node, but not if it stops for another reason. */
     public boolean isClosed() {
-        StopReason reason = shutdown.reason();
-        return reason == null ? shutdown.isHandingOver() : reason.kind() == StopReason.Kind.CLOSED;
+        return shutdown.isClosedByApplication();
+    }
+
+    /**
+     * Lets an ephemeral node give away its vote and its data while the application shuts down. The node stays a member, and serves
+     * calls until it is closed. This method returns at once, and does nothing if the node is not ephemeral.
+     */
+    public void beginHandover() {
+        supervisor.beginHandover();
     }
 
     /** Returns true if the node is ephemeral, and has stopped because its membership has ended. */

@@ -10,11 +10,12 @@ import io.whorl.api.WhorlException;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.membership.CopiedCluster;
+import io.whorl.core.membership.MembershipStore;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.node.Node;
+import io.whorl.core.node.runtime.NodePhase;
 import io.whorl.core.ring.Address;
-import io.whorl.core.ring.Member;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.StorageEngine;
@@ -74,9 +75,6 @@ final class NodeSupervisor {
     private final boolean isEphemeral;
     private final EphemeralReadiness ephemeralReadiness;
 
-    /** Used on the cluster lane. */
-    private boolean hasHandedOver;
-
     /** @param admitted completed when the node has become a member */
     NodeSupervisor(
             EmbeddedNode host,
@@ -103,7 +101,11 @@ final class NodeSupervisor {
         this.isRejoining = resources.configure(config).find(NodeOptions.REJOINS).isPresent();
         this.isEphemeral = config.get(NodeOptions.EPHEMERAL);
         this.ephemeralReadiness = new EphemeralReadiness(
-                node.monitor(), rollingRestart, lane, config.nanos(HostOptions.START_TIMEOUT) / 2);
+                node.monitor(),
+                rollingRestart,
+                new MembershipStore(storage),
+                lane,
+                config.nanos(HostOptions.START_TIMEOUT) / 2);
         this.replacement = resources
                 .replacement()
                 .map(own -> new ReplacementMonitor(
@@ -156,7 +158,9 @@ final class NodeSupervisor {
         }
         if (isEphemeral) {
             // The node may have a vote and slots already.
-            shutdown.handOver(config.get(HostOptions.LEAVE_TIMEOUT));
+            reason += handOver(config.get(HostOptions.LEAVE_TIMEOUT))
+                    .map(failure -> ". Afterwards, " + failure)
+                    .orElse("");
         }
         stop(new StopReason(StopReason.Kind.START_FAILED, reason, Optional.ofNullable(cause)));
         throw new StartFailedException("node " + node.id() + " at " + address + " did not start: " + reason, cause);
@@ -205,10 +209,10 @@ final class NodeSupervisor {
 
     void onReady(ClusterState state) {
         LOG.info(
-                "node {} of cluster '{}' serves at {}, its data {}, members {}",
+                "node {} of cluster '{}' serves {}, its data {}, members {}",
                 node.id(),
                 state.name(),
-                address,
+                address.endsWith(":0") ? "this process only" : "at " + address,
                 config.find(HostOptions.DATA_DIRECTORY)
                         .map(path -> "in " + path)
                         .orElse("in memory"),
@@ -239,7 +243,7 @@ final class NodeSupervisor {
             callbacks.run(() -> ready.complete(host));
         };
         if (isEphemeral) {
-            ephemeralReadiness.start(complete);
+            ephemeralReadiness.start(() -> replacement.ifPresent(ReplacementMonitor::onRebuilt), complete);
         } else {
             Duration left = config.get(HostOptions.START_TIMEOUT).minusNanos(lane.nanoTime() - openedAt);
             new RebuildMonitor(node.monitor(), lane, left, complete).start(config.get(HostOptions.LANES));
@@ -253,18 +257,15 @@ final class NodeSupervisor {
     }
 
     void onLeaving(Runnable onDrained) {
-        hasHandedOver = true;
         shutdown.leave(onDrained);
         lane.schedule(DRAIN_TIMEOUT.toNanos(), onDrained);
     }
 
     void onLeftCluster(String reason) {
-        boolean left = isEphemeral
-                ? hasHandedOver
-                : node.state()
-                        .flatMap(last -> last.member(node.id()))
-                        .filter(self -> self.status() == Member.MembershipStatus.LEAVING)
-                        .isPresent();
+        boolean left = node.monitor().phase() != NodePhase.REMOVED;
+        if (isEphemeral && !left) {
+            replacement.ifPresent(ReplacementMonitor::onRemoved);
+        }
         if (left && shutdown.isHandingOver()) {
             LOG.info("node {} has handed over its data, and has left the cluster", node.id());
             shutdown.onLeft();
@@ -295,11 +296,21 @@ final class NodeSupervisor {
 
     // ---- stopping
 
-    void close(Duration leaveTimeout, Duration drain) {
-        if (isEphemeral) {
-            shutdown.handOver(leaveTimeout);
+    void beginHandover() {
+        if (isEphemeral && shutdown.reason() == null) {
+            node.beginHandover();
         }
-        shutdown.stop(new StopReason(StopReason.Kind.CLOSED, "closed", Optional.empty()), drain, this::onStopping);
+    }
+
+    private Optional<String> handOver(Duration timeout) {
+        return isEphemeral ? shutdown.handOver(timeout, config.get(HostOptions.START_TIMEOUT)) : Optional.empty();
+    }
+
+    void close(Duration leaveTimeout, Duration drain) {
+        StopReason reason = handOver(leaveTimeout)
+                .map(failure -> new StopReason(StopReason.Kind.FAILED, failure, Optional.empty()))
+                .orElse(new StopReason(StopReason.Kind.CLOSED, "closed", Optional.empty()));
+        shutdown.stop(reason, drain, this::onStopping);
         // Wait even if another call initiated the shutdown.
         shutdown.await();
     }

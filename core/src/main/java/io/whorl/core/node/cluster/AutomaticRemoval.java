@@ -1,138 +1,193 @@
 package io.whorl.core.node.cluster;
 
 import io.whorl.core.config.NodeOptions;
-import io.whorl.core.membership.LastCopyCheck;
 import io.whorl.core.message.value.Callback;
-import io.whorl.core.message.value.Failure;
 import io.whorl.core.node.runtime.LivenessTable;
 import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.ring.Address;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
-import io.whorl.core.ring.state.Safeguard;
-import io.whorl.core.spi.Lane;
+import io.whorl.core.ring.state.MemberFacts;
+import io.whorl.core.ring.state.MemberFacts.Occasion;
+import io.whorl.core.ring.state.RemovalRule;
+import io.whorl.core.ring.state.RemovalRule.RemovalVerdict;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Proposes the removal of members that have been dead for longer than {@code removeAfter}, if that option is set, one at a
- * time. A member that fails the {@link LastCopyCheck} is left to an operator. Runs on the cluster lane.
+ * Asks the {@link RemovalRule} about absent members, and proposes the removals that it permits, one at a time. Runs on the cluster
+ * lane. Without the option {@code removeAfter}, it polls only while a member that may never return is disconnected.
  */
-final class AutomaticRemoval {
+public final class AutomaticRemoval {
     private static final Logger LOG = LoggerFactory.getLogger(AutomaticRemoval.class);
     private static final long SECOND = 1_000_000_000L;
+    private static final long POLL_NANOS = SECOND / 4;
     private static final long TIMEOUT_NANOS = 10 * SECOND;
     private static final long MAX_CHECK_INTERVAL_NANOS = 60 * SECOND;
     private static final int CHECKS_PER_DOWNTIME = 16;
 
     private final NodeContext context;
-    private final MembershipHost membershipHost;
-    private final DataLossReporter losses;
+    private final MembershipHost membership;
+    private final MemberObserver observer;
+    private final ClusterHost cluster;
     private final LivenessTable liveness;
-    private final Lane lane;
     private final DowntimeTracker downtimes;
-    private final long maxDowntimeNanos;
+    private final long removeAfterNanos;
+
     /** The overdue members about which the log has said why they stay. */
     private final Set<NodeId> kept = new TreeSet<>();
 
+    /** The members without a directory that had begun to close when a node joined. Its proposer may not have known that. */
+    private final Map<NodeId, Occasion> superseded = new TreeMap<>();
+
+    private boolean isPolling;
+    private boolean isProposing;
+
     AutomaticRemoval(
-            NodeContext context, MembershipHost membershipHost, DataLossReporter losses, LivenessTable liveness) {
+            NodeContext context,
+            MembershipHost membership,
+            MemberObserver observer,
+            ClusterHost cluster,
+            LivenessTable liveness) {
         this.context = context;
-        this.membershipHost = membershipHost;
-        this.losses = losses;
+        this.membership = membership;
+        this.observer = observer;
+        this.cluster = cluster;
         this.liveness = liveness;
-        this.lane = context.guardedLane();
-        this.maxDowntimeNanos = context.options()
+        this.removeAfterNanos = context.options()
                 .find(NodeOptions.REMOVE_AFTER)
                 .map(Duration::toNanos)
                 .orElse(0L);
-        this.downtimes = new DowntimeTracker(maxDowntimeNanos, membershipHost.bugs());
+        this.downtimes = new DowntimeTracker(removeAfterNanos, membership.bugs());
     }
 
     void start() {
-        if (maxDowntimeNanos > 0) {
-            lane.schedule(
-                    Math.max(1, Math.min(maxDowntimeNanos / CHECKS_PER_DOWNTIME, MAX_CHECK_INTERVAL_NANOS)),
-                    this::check);
+        if (removeAfterNanos > 0) {
+            membership.schedule(
+                    Math.max(1, Math.min(removeAfterNanos / CHECKS_PER_DOWNTIME, MAX_CHECK_INTERVAL_NANOS)),
+                    this::checkRemoveAfter);
         }
     }
 
-    private void check() {
+    /** Called when a node has connected or disconnected, or the members have changed. */
+    public void watch() {
+        context.state().ifPresent(observer::rememberEphemeralMembers);
+        if (!isPolling && !watchedMembers().isEmpty()) {
+            isPolling = true;
+            membership.schedule(POLL_NANOS, this::poll);
+        }
+    }
+
+    void beforeStateChange(ClusterState known, ClusterState newer) {
+        List<Member> joined = newer.members().stream()
+                .filter(member -> known.member(member.id()).isEmpty())
+                .toList();
+        if (!joined.isEmpty()) {
+            List<Address> addresses =
+                    known.members().stream().map(Member::address).toList();
+            boolean haveRestarted = joined.stream().map(Member::address).allMatch(addresses::contains);
+            superseded.clear();
+            known.memberIds().stream()
+                    .filter(observer.departures()::contains)
+                    .forEach(member ->
+                            superseded.put(member, haveRestarted ? Occasion.OTHER_RESTARTED : Occasion.OTHER_JOINED));
+        }
+    }
+
+    private List<NodeId> watchedMembers() {
+        return context.state().stream()
+                .flatMap(state -> state.unremovedIds().stream())
+                .filter(member -> !membership.isConnected(member))
+                .filter(member -> observer.isEphemeral(member)
+                        || superseded.containsKey(member)
+                        || (membership.isEphemeral() && cluster.connections().hasClosed(member)))
+                .toList();
+    }
+
+    private void checkRemoveAfter() {
         forgetReturned();
-        context.state().ifPresent(this::removeFirstOverdue);
+        context.state()
+                .ifPresent(state -> downtimes
+                        .findOverdue(membership.now(), state, liveness.all(), context.id())
+                        .forEach(member -> consider(state, member, Occasion.REMOVE_AFTER)));
         start();
     }
 
-    private void removeFirstOverdue(ClusterState state) {
-        List<NodeId> overdue = downtimes.findOverdue(lane.nanoTime(), state, liveness.all(), context.id());
-        overdue.stream()
-                .filter(member -> mayRemove(state, member, "has been dead for longer than removeAfter"))
-                .findFirst()
-                .ifPresent(member -> {
-                    LOG.warn(
-                            "Node {}: member {} has been dead for {} s, the limit set by removeAfter."
-                                    + " Removing it permanently; its slots will be rebuilt on other members",
-                            context.describe(context.id()),
-                            context.describe(member),
-                            maxDowntimeNanos / SECOND);
-                    remove(
-                            member,
-                            safeguardOf(member),
-                            failure -> failure.ifPresent(cause -> LOG.warn(
-                                    "Node {}: member {} could not be removed: {}",
-                                    context.id(),
-                                    member,
-                                    cause.detail())));
-                });
+    private void poll() {
+        ClusterState state = context.newestState();
+        List<NodeId> watched = watchedMembers();
+        observer.sampleAbsences(state, watched);
+        forgetReturned();
+        // When all nodes close together, they must remain members, so that they can continue with their directories.
+        if (!context.lifecycle().phase().isShuttingDown() && reachesVoters(state)) {
+            for (NodeId member : watched) {
+                consider(state, member, Occasion.ABSENCE);
+                if (superseded.containsKey(member)) {
+                    consider(state, member, superseded.get(member));
+                }
+            }
+        }
+        isPolling = false;
+        watch();
     }
 
-    /**
-     * Returns true if an overdue member passes the {@link LastCopyCheck}, and otherwise warns once in each downtime.
-     *
-     * @param cause why the member is overdue, as a phrase that follows its name
-     */
-    boolean mayRemove(ClusterState state, NodeId member, String cause) {
-        Optional<LastCopyCheck.Objection> objection =
-                LastCopyCheck.objection(state, member, safeguardOf(member), membershipHost::isResponsive);
-        if (objection.isPresent() && kept.add(member)) {
+    private void consider(ClusterState state, NodeId member, Occasion occasion) {
+        if (isProposing) {
+            return;
+        }
+        MemberFacts facts = observer.factsOf(member, occasion);
+        RemovalVerdict verdict = RemovalRule.decide(state, facts);
+        boolean isOverdue = occasion == Occasion.REMOVE_AFTER || facts.absentNanos() >= RemovalRule.MAX_DOWNTIME_NANOS;
+        if (verdict.isPermitted()) {
+            remove(member, verdict, occasion);
+        } else if (verdict.isDue() && isOverdue && kept.add(member)) {
             LOG.warn(
                     "Node {}: member {} {}, but is not removed, because it {}. Start it; if its data is permanently lost, remove or replace it",
                     context.describe(context.id()),
                     context.describe(member),
-                    cause,
-                    objection.get().reason());
+                    verdict.reason(),
+                    verdict.objection().orElseThrow().reason());
         }
-        return objection.isEmpty();
     }
 
-    /** An overdue member counts as lost, so it is removed even if it may have the only copy of an acknowledged write. */
-    Safeguard safeguardOf(NodeId overdue) {
-        return LastCopyCheck.safeguardOf(overdue, Safeguard.KEYS, membershipHost.isPersistent(), membershipHost);
+    private void remove(NodeId member, RemovalVerdict verdict, Occasion occasion) {
+        if (occasion == Occasion.REMOVE_AFTER) {
+            LOG.warn(
+                    "Node {}: member {} has been dead for {} s, the limit set by removeAfter."
+                            + " Removing it permanently; its slots will be rebuilt on other members",
+                    context.describe(context.id()),
+                    context.describe(member),
+                    removeAfterNanos / SECOND);
+        }
+        isProposing = true;
+        cluster.losses().warnBeforeChange(new ClusterChange.Remove(member));
+        membership.remove(
+                member, verdict.safeguard(), TIMEOUT_NANOS, Callback.of(newer -> isProposing = false, failure -> {
+                    isProposing = false;
+                    if (occasion == Occasion.REMOVE_AFTER) {
+                        LOG.warn("Node {}: member {} could not be removed: {}", context.id(), member, failure.detail());
+                    } else {
+                        LOG.debug("Node {}: member {} was not removed: {}", context.id(), member, failure.detail());
+                    }
+                }));
     }
 
     /** Forgets the warnings about members that have returned or are gone. */
-    void forgetReturned() {
-        kept.removeIf(member -> !liveness.isSuspect(member));
+    private void forgetReturned() {
+        kept.removeIf(
+                member -> !liveness.isSuspect(member) && !cluster.connections().hasClosed(member));
     }
 
-    /** @param done receives the failure, if the proposal has failed */
-    void remove(NodeId member, Safeguard safeguard, Consumer<Optional<Failure>> done) {
-        losses.warnBeforeChange(new ClusterChange.Remove(member));
-        membershipHost.remove(
-                member,
-                safeguard,
-                TIMEOUT_NANOS,
-                Callback.of(
-                        newState -> {
-                            LOG.debug("Node {}: member {} was removed", context.id(), member);
-                            done.accept(Optional.empty());
-                        },
-                        failure -> done.accept(Optional.of(failure))));
+    private boolean reachesVoters(ClusterState state) {
+        return 2 * state.voters().stream().filter(membership::isResponsive).count()
+                > state.voters().size();
     }
 }

@@ -7,6 +7,7 @@ import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.node.runtime.ConnectionTable;
 import io.whorl.core.node.runtime.LivenessTable;
 import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.node.runtime.NodePhase;
 import io.whorl.core.node.runtime.Outbox;
 import io.whorl.core.node.shard.ClusterLink;
 import io.whorl.core.node.shard.Shard;
@@ -17,6 +18,8 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.state.ClusterState;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Creates and connects the parts of a node that run on the cluster lane, and distributes each new cluster state to the
@@ -83,10 +86,15 @@ public final class ClusterHost implements ClusterLink {
         context.guardedLane().execute(membership::start);
     }
 
-    /** See {@link EphemeralLeave#start}. Called on the cluster lane. */
-    public void handOver(long timeoutNanos, Runnable done) {
-        if (!context.runGuarded(() -> ephemeralLeave.start(timeoutNanos, done))) {
-            done.run();
+    /** See {@link EphemeralLeave#begin}. Called on the cluster lane. */
+    public void beginHandover() {
+        ephemeralLeave.begin();
+    }
+
+    /** See {@link EphemeralLeave#close}. Called on the cluster lane. */
+    public void handOver(long timeoutNanos, long maxStallNanos, Consumer<Optional<String>> done) {
+        if (!context.runGuarded(() -> ephemeralLeave.close(timeoutNanos, maxStallNanos, done))) {
+            done.accept(Optional.empty());
         }
     }
 
@@ -130,6 +138,7 @@ public final class ClusterHost implements ClusterLink {
         formerPeers.onStateChanged(newer);
         dataReports.forgetDropped(newer);
         if (previous == null) {
+            context.lifecycle().enter(NodePhase.MEMBER);
             readiness.start();
         } else {
             problems.onStateChanged(previous, newer);
@@ -148,7 +157,8 @@ public final class ClusterHost implements ClusterLink {
     /** Handles the end of this node's membership. The host closes a node that has left; a removed one stops at once. */
     void leftCluster(String reason) {
         // The other members remove an ephemeral node that falls silent while it is leaving.
-        if (membership.isEphemeral() ? moves.hasHandedOver() : moves.isLeaving()) {
+        if (membership.isEphemeral() ? context.lifecycle().phase().hasHandedOver() : moves.isLeaving()) {
+            context.lifecycle().enter(NodePhase.LEFT);
             context.listener().onLeftCluster(reason);
             ephemeralLeave.end();
         } else {

@@ -7,6 +7,7 @@ import io.whorl.core.message.ClusterMessage.GoodbyeAck;
 import io.whorl.core.node.runtime.ConnectionTable;
 import io.whorl.core.node.runtime.LivenessTable;
 import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.node.runtime.NodePhase;
 import io.whorl.core.node.runtime.Outbox;
 import io.whorl.core.node.shard.Shard;
 import io.whorl.core.node.shard.ShardGroup;
@@ -60,8 +61,6 @@ public final class DrainProtocol {
     /** The incarnation of each draining peer that waits to be released. */
     private final Map<NodeId, Long> awaitingRelease = new TreeMap<>();
 
-    private volatile boolean draining;
-    private volatile boolean hasDrained;
     private long firstGoodbyeAt;
 
     private record SentGoodbye(long incarnation, long sentAt) {}
@@ -84,7 +83,11 @@ public final class DrainProtocol {
      * sender has already released this node, or its version does not support goodbyes. Callable on any thread.
      */
     boolean rejectsForward(NodeId from, long incarnation) {
-        return draining && (hasDrained || !connections.supportsGoodbye(from) || isReleasedBy(from, incarnation));
+        NodePhase phase = context.lifecycle().phase();
+        return phase.isDraining()
+                && (phase == NodePhase.DRAINED
+                        || !connections.supportsGoodbye(from)
+                        || isReleasedBy(from, incarnation));
     }
 
     /**
@@ -94,13 +97,9 @@ public final class DrainProtocol {
      * @param drained run on the cluster lane once no peer waits for this node; possibly never
      */
     public void start(Runnable drained) {
-        draining = true;
+        context.lifecycle().enter(NodePhase.DRAINING);
         awaitingRelease.forEach((peer, incarnation) -> connections.markDraining(peer, incarnation, false));
         resign(0, drained);
-    }
-
-    boolean isDraining() {
-        return draining;
     }
 
     /** Peers pass over a node from its goodbye on, so it must have completed its updates by then. */
@@ -127,7 +126,7 @@ public final class DrainProtocol {
                         && !shard.requests.hasUnsettledWrite(write -> true, shard.context.now()),
                 done -> {
                     if (done && isReleased()) {
-                        hasDrained = true;
+                        context.lifecycle().enter(NodePhase.DRAINED);
                         drained.run();
                     } else {
                         retry(delayNanos, next -> poll(next, drained));
@@ -176,11 +175,12 @@ public final class DrainProtocol {
             if (!connections.isDraining(from, incarnation)) {
                 if (context.state().flatMap(state -> state.member(from)).isPresent()) {
                     LOG.info(
-                            "Node {}: member {} is about to close. Fallback nodes cover for it until it is back",
+                            "Node {}: member {} is about to close. Requests go to the other members",
                             context.describe(context.id()),
                             context.describe(from));
                 }
-                connections.markDraining(from, incarnation, !draining);
+                connections.markDraining(
+                        from, incarnation, !context.lifecycle().phase().isDraining());
             }
             Long before = awaitingRelease.put(from, incarnation);
             if (before == null || before != incarnation) {

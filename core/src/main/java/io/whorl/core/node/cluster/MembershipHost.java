@@ -9,6 +9,7 @@ import io.whorl.core.membership.Contact;
 import io.whorl.core.membership.Membership;
 import io.whorl.core.membership.Membership.MembershipSettings;
 import io.whorl.core.membership.MembershipContext;
+import io.whorl.core.membership.MembershipStore;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.DataMessage;
 import io.whorl.core.message.Envelope;
@@ -19,6 +20,7 @@ import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.node.runtime.ConnectionTable;
 import io.whorl.core.node.runtime.LivenessTable;
 import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.node.runtime.NodePhase;
 import io.whorl.core.node.runtime.Outbox;
 import io.whorl.core.node.shard.ShardGroup;
 import io.whorl.core.ring.Address;
@@ -28,10 +30,12 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.Departures;
+import io.whorl.core.ring.state.LastCopyCheck;
+import io.whorl.core.ring.state.MemberFacts;
 import io.whorl.core.ring.state.Safeguard;
 import io.whorl.core.spi.Lane;
+import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.Transport.SendResult;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -50,12 +54,10 @@ public final class MembershipHost implements MembershipContext {
     private final Membership membership;
     private final FailureDetectorHost failureDetector;
     private final AutomaticRemoval removal;
-    private final EphemeralRemoval ephemeralRemoval;
+    private final MemberObserver observer;
     private final RetirementHost retirement;
     private final IdentityGuard identityGuard;
     private final RollbackGuard rollbackGuard;
-
-    private boolean hasRestarted;
 
     MembershipHost(
             NodeContext context,
@@ -90,14 +92,17 @@ public final class MembershipHost implements MembershipContext {
                         options.find(NodeOptions.REPLACES),
                         options.find(NodeOptions.REJOINS)));
         this.failureDetector = new FailureDetectorHost(context, table, shards, hintBudget, connections::isEphemeral);
-        this.removal = new AutomaticRemoval(context, this, cluster.losses(), table);
-        this.ephemeralRemoval = new EphemeralRemoval(context, this, connections, table, removal);
+        this.observer = new MemberObserver(context, this, cluster, table, hintBudget);
+        this.removal = new AutomaticRemoval(context, this, observer, cluster, table);
         this.retirement = new RetirementHost(context, connections, outbox, shards, membership);
     }
 
     void start() {
         membership.start();
-        hasRestarted = membership.storedState().isPresent();
+        if (isEphemeral() && membership.storedState().isEmpty()) {
+            StorageFailure.runUnlessFull(
+                    () -> new MembershipStore(context.ports().storage()).setNewcomer(true));
+        }
         removal.start();
     }
 
@@ -137,8 +142,8 @@ public final class MembershipHost implements MembershipContext {
         return rollbackGuard;
     }
 
-    public EphemeralRemoval ephemeralRemoval() {
-        return ephemeralRemoval;
+    public AutomaticRemoval automaticRemoval() {
+        return removal;
     }
 
     /** Returns the protocol that this class hosts. */
@@ -157,7 +162,7 @@ public final class MembershipHost implements MembershipContext {
 
     void change(ClusterChange change, long timeoutNanos, Callback<ClusterState> callback) {
         if (change.equals(new ClusterChange.Leave(context.id()))) {
-            cluster.ephemeralLeave().onLeaveRequested();
+            context.lifecycle().enter(NodePhase.LEAVING);
         }
         membership.change(change, Safeguard.NONE, timeoutNanos, callback);
     }
@@ -167,12 +172,19 @@ public final class MembershipHost implements MembershipContext {
         membership.change(new ClusterChange.Remove(member), safeguard, timeoutNanos, callback);
     }
 
-    boolean isClosing() {
-        return cluster.drainProtocol().isDraining() || cluster.ephemeralLeave().isClosing();
-    }
-
-    public boolean hasRestarted() {
-        return hasRestarted;
+    /**
+     * Returns true if this node's membership has ended, and the members that remain had every write that its replicas had
+     * acknowledged.
+     */
+    public boolean wasRedundant() {
+        ClusterState last = context.newestState();
+        List<NodeId> remaining =
+                membership.storedState().map(ClusterState::unremovedIds).orElse(List.of());
+        return last != null
+                && !remaining.contains(context.id())
+                && new LastCopyCheck(last, context.id(), remaining::contains, false)
+                        .strictObjection()
+                        .isEmpty();
     }
 
     @Override
@@ -224,14 +236,8 @@ public final class MembershipHost implements MembershipContext {
     }
 
     @Override
-    public Optional<Boolean> isPersistent(NodeId member) {
-        if (connections.isInMemory(member)) {
-            return Optional.of(false);
-        }
-        // A restart of this node forgets the members' reports, but not their storage positions.
-        return cluster.dataReports()
-                .isPersistent(member)
-                .or(() -> rollbackGuard.hasPosition(member) ? Optional.of(true) : Optional.empty());
+    public MemberFacts factsOf(NodeId member, MemberFacts.Occasion occasion) {
+        return observer.factsOf(member, occasion);
     }
 
     @Override
@@ -246,18 +252,7 @@ public final class MembershipHost implements MembershipContext {
 
     @Override
     public Departures departures() {
-        List<NodeId> closing = new ArrayList<>();
-        List<NodeId> closed = new ArrayList<>();
-        if (!isPersistent() && cluster.drainProtocol().isDraining()) {
-            closing.add(context.id());
-        }
-        for (Member member : context.state().map(ClusterState::members).orElse(List.of())) {
-            NodeId id = member.id();
-            if (connections.hasSentGoodbye(id) && !isPersistent(id).orElse(true)) {
-                (isConnected(id) ? closing : closed).add(id);
-            }
-        }
-        return new Departures(closing, closed, ephemeralRemoval.absent(), ephemeralRemoval.replaceable());
+        return observer.departures();
     }
 
     @Override
@@ -292,11 +287,15 @@ public final class MembershipHost implements MembershipContext {
 
     @Override
     public void publish(ClusterState state) {
-        ephemeralRemoval.beforeStateChange(state);
+        context.state().ifPresent(known -> {
+            MemberChangeLog.log(context.id(), known, state, observer);
+            removal.beforeStateChange(known, state);
+        });
+        observer.beforeStateChange(state);
         failureDetector.setMembers(state);
         cluster.publish(state);
         retirement.onStateChanged(state);
-        ephemeralRemoval.watch();
+        removal.watch();
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.node.runtime.NodePhase;
 import io.whorl.core.repair.transfer.MoveReports;
 import io.whorl.core.ring.FormerReplica;
 import io.whorl.core.ring.Layout;
@@ -70,8 +71,6 @@ final class MoveProposer implements MoveReports {
     private boolean inFlight;
     private boolean scheduled;
     private int failures;
-    private boolean leaving;
-    private boolean callersDone;
 
     MoveProposer(NodeContext context, ClusterHost cluster, HintBudget hintBudget) {
         this.context = context;
@@ -247,8 +246,10 @@ final class MoveProposer implements MoveReports {
         }
         ClusterChange begin =
                 new ClusterChange.BeginMoves(self, context.options().get(NodeOptions.MOVES_AT_ONCE));
+        if (cluster.ephemeralLeave().hasGivenUp()) {
+            return Optional.empty();
+        }
         if (state.epoch() != nothingToBeginIn
-                && !cluster.ephemeralLeave().hasGivenUp()
                 && (layout.target().isPresent() || !layout.resizes().isEmpty())
                 && countMoves(layout, self) < context.options().get(NodeOptions.MOVES_AT_ONCE)
                 && state.after(begin).verdict() == ClusterChange.APPLIED) {
@@ -277,25 +278,19 @@ final class MoveProposer implements MoveReports {
         return inFlight;
     }
 
-    /** Returns true once this node has handed off all its data. */
-    boolean hasHandedOver() {
-        return leaving;
-    }
-
     /**
      * Returns true once all requests of this node's callers have completed. Called after the node has handed off all
-     * its data; the first call makes the host reject new callers.
+     * its data. The host is told to reject new callers as soon as the node's phase allows that.
      */
     private boolean areCallersDone() {
-        if (!leaving) {
-            leaving = true;
+        if (context.lifecycle().enter(NodePhase.HANDED_OVER)) {
             context.listener()
                     .onLeaving(() -> lane.execute(() -> {
-                        callersDone = true;
+                        context.lifecycle().enter(NodePhase.SIGNING_OFF);
                         scheduleStep(BATCH_DELAY_NANOS);
                     }));
         }
-        return callersDone;
+        return context.lifecycle().phase() == NodePhase.SIGNING_OFF;
     }
 
     private static boolean matches(FormerReplica former, int partition, NodeId node) {

@@ -185,7 +185,7 @@ public final class NodeContext {
     private void storageFailed(StorageException failure) {
         if (StorageFailure.isDiskFull(failure)) {
             diskSpace.onDiskFull(failure);
-        } else if (lifecycle.isStarted() && failure.kind() == StorageErrorType.IO) {
+        } else if (lifecycle.phase() != NodePhase.OPENING && failure.kind() == StorageErrorType.IO) {
             lifecycle.fail(failure);
         }
     }

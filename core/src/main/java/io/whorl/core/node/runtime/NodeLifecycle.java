@@ -5,18 +5,17 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Whether a node is running, and the ways in which it ends: it is closed, cannot join its cluster, is removed from it,
+ * The {@link NodePhase} of a node, and the ways in which it ends: it is closed, cannot join its cluster, is removed from it,
  * or stops itself because it can no longer be trusted. Callable on any thread.
  */
 public final class NodeLifecycle {
     private final NodeContext context;
     private final List<StoppablePart> parts = new CopyOnWriteArrayList<>();
-    private final AtomicBoolean ended = new AtomicBoolean();
-    private volatile boolean started;
+    private final AtomicReference<NodePhase> phase = new AtomicReference<>(NodePhase.OPENING);
 
     /** A part of the node that has requests to fail when the node ends. */
     public interface StoppablePart {
@@ -37,18 +36,24 @@ public final class NodeLifecycle {
         parts.add(part);
     }
 
-    /** Records that the node has started. Until then, a storage failure is thrown to the thread that starts it. */
-    public void markStarted() {
-        started = true;
+    public NodePhase phase() {
+        return phase.get();
     }
 
-    boolean isStarted() {
-        return started;
+    /**
+     * Enters a phase if the current one allows that. Events race, as a close does with a failure, so a rejected transition is no
+     * error.
+     *
+     * @return true if the phase has changed
+     */
+    public boolean enter(NodePhase next) {
+        return phase.getAndUpdate(current -> current.mayEnter(next) ? next : current)
+                .mayEnter(next);
     }
 
     /** Returns true once the node has ended for any reason. Nothing is sent, stored or answered afterwards. */
     public boolean hasEnded() {
-        return ended.get();
+        return phase().hasEnded();
     }
 
     /**
@@ -58,7 +63,7 @@ public final class NodeLifecycle {
      * @return true if the task was started
      */
     public boolean runGuarded(Runnable task) {
-        if (ended.get()) {
+        if (hasEnded()) {
             return false;
         }
         try {
@@ -80,13 +85,13 @@ public final class NodeLifecycle {
      * @param stopped run once all parts have stopped
      */
     public void close(Runnable stopped) {
-        ended.set(true);
+        enter(NodePhase.STOPPED);
         stopParts(FailureType.NODE_CLOSED, "this node was closed while the request was in flight", stopped);
     }
 
     /** Ends the node because of a broken invariant or a failed storage engine (promise P9). */
     public void fail(Throwable cause) {
-        if (ended.compareAndSet(false, true)) {
+        if (enter(NodePhase.STOPPED)) {
             String reason = "node " + context.id() + " stops itself: " + cause.getMessage();
             stopParts(FailureType.STORAGE_FAILURE, reason, () -> {});
             context.listener().onFatalError(reason, cause);
@@ -95,14 +100,14 @@ public final class NodeLifecycle {
 
     /** Ends a node that cannot become part of its cluster. */
     public void failStart(String reason) {
-        if (ended.compareAndSet(false, true)) {
+        if (enter(NodePhase.STOPPED)) {
             context.listener().onStartFailed(reason);
         }
     }
 
     /** Ends a node that was removed from its cluster while it was serving. */
     public void onRemoved(String reason) {
-        if (ended.compareAndSet(false, true)) {
+        if (enter(NodePhase.REMOVED)) {
             stopParts(FailureType.NODE_CLOSED, reason, () -> {});
             context.listener().onLeftCluster(reason);
         }

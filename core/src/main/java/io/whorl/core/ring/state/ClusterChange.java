@@ -92,8 +92,7 @@ public sealed interface ClusterChange {
     record DropIndex(long bucket, long number) implements ClusterChange {}
 
     /**
-     * Adds a member. If the given member is {@code LEAVING}, the change instead makes it active again; a voter of an older
-     * version reports that as already applied.
+     * Adds a member.
      *
      * @param member the new member
      * @param replaced a permanently lost member whose slots the new member takes over. If empty, the new member
@@ -112,6 +111,17 @@ public sealed interface ClusterChange {
 
     /** Starts moving a member's slots to other nodes so that it can leave the cluster. */
     record Leave(NodeId node) implements ClusterChange {}
+
+    /**
+     * Makes a leaving member active again. The change is encoded as the admission of a leaving member, which a voter of an older
+     * version may report as already applied.
+     */
+    record RevokeLeave(Member member) implements ClusterChange {
+        /** Marks the member as leaving, because the encoding depends on that. */
+        public RevokeLeave {
+            member = member.with(Member.MembershipStatus.LEAVING);
+        }
+    }
 
     /** Completes the departure of a leaving member that stores no replicas any more. */
     record CompleteLeave(NodeId node) implements ClusterChange {}

@@ -208,10 +208,9 @@ public final class ClusterStateDraft {
         List<Member> staying = stayingMembers();
         List<NodeId> chosen = VoterSelection.choose(staying.isEmpty() ? activeMembers() : staying, voters);
         List<Member> present = staying.stream()
-                .filter(member -> !departures.absent().contains(member.id()))
+                .filter(member -> !departures.isAbsent(member.id()))
                 .toList();
-        boolean isBlocked =
-                2 * chosen.stream().filter(departures.absent()::contains).count() >= chosen.size();
+        boolean isBlocked = 2 * chosen.stream().filter(departures::isAbsent).count() >= chosen.size();
         return isBlocked && !present.isEmpty() ? VoterSelection.choose(present, voters) : chosen;
     }
 

@@ -31,6 +31,8 @@ final class MemberChanges {
             return reweigh(reweigh);
         } else if (change instanceof ClusterChange.Leave leave) {
             return leave(leave.node());
+        } else if (change instanceof ClusterChange.RevokeLeave revoke) {
+            return revokeLeave(revoke.member().id());
         } else if (change instanceof ClusterChange.CompleteLeave left) {
             return completeLeave(left.node());
         } else if (change instanceof ClusterChange.Remove remove) {
@@ -50,12 +52,7 @@ final class MemberChanges {
             return notPossible("node " + id + " at " + member.address() + " was a member and has left or was removed. "
                     + ClusterState.ADVICE_TO_FORMER_MEMBER);
         }
-        if (admit.member().status() == Member.MembershipStatus.LEAVING
-                && draft.has(id, Member.MembershipStatus.LEAVING)) {
-            draft.put(draft.member(id).orElseThrow().with(Member.MembershipStatus.ACTIVE));
-            planTarget(latestRing());
-            return ClusterChange.APPLIED;
-        }
+
         if (draft.member(id).isPresent()) {
             return ClusterChange.ALREADY_APPLIED;
         }
@@ -80,15 +77,15 @@ final class MemberChanges {
         } else {
             planTarget(latestRing());
         }
-        // Moves to the new member would wait for any other closed member.
-        draft.departures.closed().forEach(closed -> remove(closed, Optional.empty()));
+        MemberFacts.Occasion occasion =
+                occupant.isPresent() ? MemberFacts.Occasion.OTHER_RESTARTED : MemberFacts.Occasion.OTHER_JOINED;
+        draft.departures.removable(draft.before, occasion).forEach(closed -> remove(closed, Optional.empty()));
         return ClusterChange.APPLIED;
     }
 
     private Optional<Member> predecessorIn(String zone) {
 
-        List<NodeId> candidates = new ArrayList<>(draft.departures.closed());
-        candidates.addAll(draft.departures.replaceable());
+        List<NodeId> candidates = draft.departures.removable(draft.before, MemberFacts.Occasion.SUCCESSOR);
         return draft.activeMembers().stream()
                 .filter(member -> member.zone().equals(zone) && candidates.contains(member.id()))
                 .findFirst();
@@ -160,6 +157,18 @@ final class MemberChanges {
                     + " close it instead, or let another node join first");
         }
         draft.put(member.get().with(Member.MembershipStatus.LEAVING));
+        planTarget(latestRing());
+        return ClusterChange.APPLIED;
+    }
+
+    private ChangeVerdict revokeLeave(NodeId node) {
+        if (draft.has(node, Member.MembershipStatus.ACTIVE)) {
+            return ClusterChange.ALREADY_APPLIED;
+        }
+        if (!draft.has(node, Member.MembershipStatus.LEAVING)) {
+            return notAMember(node);
+        }
+        draft.put(draft.member(node).orElseThrow().with(Member.MembershipStatus.ACTIVE));
         planTarget(latestRing());
         return ClusterChange.APPLIED;
     }

@@ -2,6 +2,7 @@ package io.whorl.core.ring.state.codec;
 
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.BucketCodec;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.RetirementState;
 import io.whorl.core.ring.Ring;
@@ -51,6 +52,9 @@ public final class ChangeCodec {
             ClusterStateCodec.write(out.u8(4), admit.member());
             out.u8(admit.replaced().isPresent() ? 1 : 0);
             admit.replaced().ifPresent(replaced -> out.i64(replaced.value()));
+        } else if (change instanceof ClusterChange.RevokeLeave revoke) {
+            ClusterStateCodec.write(out.u8(4), revoke.member());
+            out.u8(0);
         } else if (change instanceof ClusterChange.Relocate relocate) {
             out.u8(5).i64(relocate.node().value());
             out.text(relocate.address().host()).varint(relocate.address().port());
@@ -148,9 +152,7 @@ public final class ChangeCodec {
             case 1 -> new ClusterChange.CreateBucket(in.text(), BucketCodec.readOptions(in));
             case 2 -> new ChangeBucket(in.text(), BucketCodec.readOptions(in));
             case 3 -> new ClusterChange.DropBucket(in.varint(Long.MAX_VALUE, "a bucket number"));
-            case 4 ->
-                new ClusterChange.Admit(
-                        ClusterStateCodec.readMember(in), in.u8() == 0 ? Optional.empty() : Optional.of(node(in)));
+            case 4 -> admissionOrRevocation(in);
             case 5 ->
                 new ClusterChange.Relocate(
                         node(in), new Address(in.text(), (int) in.varint(Address.MAX_PORT, "a port")));
@@ -205,5 +207,13 @@ public final class ChangeCodec {
                 MIN_MOVE_BYTES,
                 "partitions",
                 () -> new ClusterChange.DroppedPartition(partition(in), in.varint(Long.MAX_VALUE, "an epoch")));
+    }
+
+    private static ClusterChange admissionOrRevocation(ByteReader in) {
+        Member member = ClusterStateCodec.readMember(in);
+        Optional<NodeId> replaced = in.u8() == 0 ? Optional.empty() : Optional.of(node(in));
+        return member.status() == Member.MembershipStatus.LEAVING && replaced.isEmpty()
+                ? new ClusterChange.RevokeLeave(member)
+                : new ClusterChange.Admit(member, replaced);
     }
 }

@@ -1,0 +1,159 @@
+package io.whorl.core.node.cluster;
+
+import io.whorl.core.handoff.HintBudget;
+import io.whorl.core.membership.MembershipStore;
+import io.whorl.core.message.LivenessMessage.PeerStatus;
+import io.whorl.core.node.runtime.ConnectionTable;
+import io.whorl.core.node.runtime.LivenessTable;
+import io.whorl.core.node.runtime.NodeContext;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Departures;
+import io.whorl.core.ring.state.MemberFacts;
+import io.whorl.core.ring.state.MemberFacts.Medium;
+import io.whorl.core.ring.state.MemberFacts.Occasion;
+import io.whorl.core.ring.state.MemberFacts.Presence;
+import io.whorl.core.ring.state.RegisterWitness;
+import io.whorl.core.spi.StorageFailure;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Collects the {@link MemberFacts} from the parts of this node, and decides nothing. Runs on the cluster lane. */
+final class MemberObserver {
+    private final NodeContext context;
+    private final MembershipHost membership;
+    private final ClusterHost cluster;
+    private final ConnectionTable connections;
+    private final LivenessTable liveness;
+    private final HintBudget hints;
+    private final MembershipStore store;
+
+    /** Finds the dead members, unless this node is in a minority or their whole zone is silent. */
+    private final DowntimeTracker deaths;
+
+    private final Map<NodeId, Long> absentSince = new TreeMap<>();
+
+    /** The ephemeral members as they are stored, for those that do not connect after a restart of this node. */
+    private List<NodeId> remembered;
+
+    private List<NodeId> dead = List.of();
+    private RegisterWitness witness = RegisterWitness.NONE;
+
+    MemberObserver(
+            NodeContext context,
+            MembershipHost membership,
+            ClusterHost cluster,
+            LivenessTable liveness,
+            HintBudget hints) {
+        this.context = context;
+        this.membership = membership;
+        this.cluster = cluster;
+        this.connections = cluster.connections();
+        this.liveness = liveness;
+        this.hints = hints;
+        this.store = new MembershipStore(context.ports().storage());
+        this.remembered = store.ephemeralMembers();
+        this.deaths = new DowntimeTracker(0, membership.bugs());
+    }
+
+    MemberFacts factsOf(NodeId member, Occasion occasion) {
+        long now = membership.now();
+        MemberFacts.Observer self = new MemberFacts.Observer(
+                members()
+                        .filter(other -> membership.isResponsive(other) && !connections.hasSentGoodbye(other))
+                        .toList(),
+                membership.isEphemeral(),
+                !hints.isHandedOver(),
+                witness.wasInEveryMajority());
+        return new MemberFacts(
+                member,
+                occasion,
+                presenceOf(member),
+                now - absentSince.getOrDefault(member, now),
+                isEphemeral(member),
+                mediumOf(member),
+                self);
+    }
+
+    Departures departures() {
+        List<NodeId> closing = members().filter(this::isClosingInMemory).toList();
+        List<MemberFacts> unresponsive = members()
+                .filter(member -> !membership.isResponsive(member))
+                .map(member -> factsOf(member, Occasion.ABSENCE))
+                .toList();
+        return new Departures(closing, unresponsive);
+    }
+
+    void beforeStateChange(ClusterState newer) {
+        witness = witness.after(newer, context.id());
+    }
+
+    /** Updates which members are dead, and since when each has been absent. */
+    void sampleAbsences(ClusterState state, List<NodeId> watched) {
+        dead = deaths.findOverdue(membership.now(), state, liveness.all(), context.id());
+        List<NodeId> absent = watched.stream()
+                .filter(member -> presenceOf(member) != Presence.PRESENT)
+                .filter(member -> dead.contains(member)
+                        || connections.hasClosed(member)
+                        || state.has(member, Member.MembershipStatus.LEAVING))
+                .toList();
+        absentSince.keySet().retainAll(absent);
+        absent.forEach(member -> absentSince.putIfAbsent(member, membership.now()));
+    }
+
+    void rememberEphemeralMembers(ClusterState state) {
+        List<NodeId> members =
+                state.memberIds().stream().filter(this::isEphemeral).toList();
+        if (!members.equals(remembered) && StorageFailure.runUnlessFull(() -> store.saveEphemeralMembers(members))) {
+            remembered = members;
+        }
+    }
+
+    boolean isEphemeral(NodeId other) {
+        return connections.hasEverConnected(other) ? connections.isEphemeral(other) : remembered.contains(other);
+    }
+
+    private Stream<NodeId> members() {
+        return context.state().stream().flatMap(state -> state.unremovedIds().stream());
+    }
+
+    private boolean isClosingInMemory(NodeId member) {
+        return member.equals(context.id())
+                ? !membership.isPersistent() && context.lifecycle().phase().isDraining()
+                : connections.hasSentGoodbye(member)
+                        && membership.isConnected(member)
+                        && mediumOf(member) == Medium.MEMORY;
+    }
+
+    private Presence presenceOf(NodeId member) {
+        if (connections.hasClosed(member)) {
+            return Presence.CLOSED;
+        }
+        boolean isSuspected = liveness.all().stream()
+                .anyMatch(snapshot -> snapshot.member().equals(member) && snapshot.status() != PeerStatus.ALIVE);
+        if (membership.isConnected(member) || !isSuspected) {
+            return Presence.PRESENT;
+        }
+        if (!connections.hasEverConnected(member)) {
+            return Presence.NOT_MET;
+        }
+        return dead.contains(member) ? Presence.DEAD : Presence.UNREACHABLE;
+    }
+
+    /**
+     * The handshake says that a member has no directory, but an older version says so only in its reports. A restart of this
+     * node forgets both, and keeps only the storage positions that members with a directory have sent.
+     */
+    private Medium mediumOf(NodeId member) {
+        if (connections.isInMemory(member)) {
+            return Medium.MEMORY;
+        }
+        return cluster.dataReports()
+                .isPersistent(member)
+                .map(isPersistent -> isPersistent ? Medium.DISK : Medium.MEMORY)
+                .orElse(membership.rollbackGuard().hasPosition(member) ? Medium.DISK : Medium.UNKNOWN);
+    }
+}

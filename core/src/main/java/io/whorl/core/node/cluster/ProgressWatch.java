@@ -1,0 +1,37 @@
+package io.whorl.core.node.cluster;
+
+import io.whorl.core.ring.state.ClusterState;
+
+/**
+ * Measures for how long the cluster has made no progress with its moves. The start and the leave of an ephemeral node have no
+ * fixed limit, because the time that they need depends on the data. Updated on the cluster lane, and read on any thread.
+ */
+public final class ProgressWatch {
+    private volatile long progressAt;
+    private volatile long epochAt;
+    private long epoch;
+
+    public ProgressWatch(long now) {
+        this.progressAt = now;
+        this.epochAt = now;
+    }
+
+    /** Counts a new epoch as progress. So is a move between running members, because one wave can outlast any timeout. */
+    public void update(ClusterState state, boolean doAllRespond, long now) {
+        if (state.epoch() != epoch) {
+            epoch = state.epoch();
+            epochAt = now;
+            progressAt = now;
+        } else if (doAllRespond && !state.layout().moves().isEmpty()) {
+            progressAt = now;
+        }
+    }
+
+    public long stalledNanos(long now) {
+        return now - progressAt;
+    }
+
+    public long epochAgeNanos(long now) {
+        return now - epochAt;
+    }
+}
