@@ -485,10 +485,22 @@ public final class EmbeddedNode extends ClusterOperationsDelegate
         supervisor.beginHandover();
     }
 
+    public boolean isEphemeral() {
+        return config.get(NodeOptions.EPHEMERAL);
+    }
+
+    /**
+     * Returns true if the node is ephemeral, and no earlier process of this member has been ready. A platform discards an old
+     * instance when such a node reports readiness, so no timeout may cause that report. Valid once the node is ready.
+     */
+    public boolean isEphemeralNewcomer() {
+        return supervisor.isEphemeralNewcomer();
+    }
+
     /** Returns true if the node is ephemeral, and has stopped because its membership has ended. */
     public boolean canJoinAfresh() {
         StopReason reason = shutdown.reason();
-        return config.get(NodeOptions.EPHEMERAL)
+        return isEphemeral()
                 && reason != null
                 && (reason.kind() == StopReason.Kind.REMOVED || reason.kind() == StopReason.Kind.LEFT);
     }

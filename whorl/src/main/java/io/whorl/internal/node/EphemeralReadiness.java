@@ -33,6 +33,7 @@ final class EphemeralReadiness {
     private volatile SafeStopCheck check;
 
     private volatile ProgressWatch progress;
+    private volatile boolean isNewcomer;
 
     /** @param maxStallNanos how long a restarted member waits without progress, even if all members respond */
     EphemeralReadiness(
@@ -49,7 +50,7 @@ final class EphemeralReadiness {
      * @param ready run once, unless the node stops first
      */
     void start(Runnable rebuilt, Runnable ready) {
-        boolean isNewcomer = store.isNewcomer();
+        isNewcomer = store.isNewcomer();
         progress = new ProgressWatch(lane.nanoTime());
         check = rollingRestart.startCheck();
         check.done()
@@ -60,7 +61,12 @@ final class EphemeralReadiness {
                     rebuilt.run();
                     ready.run();
                 }));
-        poll(isNewcomer, ready);
+        poll(ready);
+    }
+
+    /** Returns true if the wait has begun, and no earlier process of this member has been ready. Callable on any thread. */
+    boolean isNewcomer() {
+        return isNewcomer;
     }
 
     /** Returns for how long the wait has made no progress. Callable on any thread. */
@@ -73,7 +79,7 @@ final class EphemeralReadiness {
         return check.reason();
     }
 
-    private void poll(boolean isNewcomer, Runnable ready) {
+    private void poll(Runnable ready) {
         if (check.done().isDone()) {
             return;
         }
@@ -86,7 +92,7 @@ final class EphemeralReadiness {
             check.cancel();
             ready.run();
         } else {
-            lane.schedule(POLL_NANOS, () -> poll(isNewcomer, ready));
+            lane.schedule(POLL_NANOS, () -> poll(ready));
         }
     }
 }

@@ -128,6 +128,10 @@ final class NodeSupervisor {
         }
     }
 
+    boolean isEphemeralNewcomer() {
+        return ephemeralReadiness.isNewcomer();
+    }
+
     CompletionStage<Whorl> ready() {
         return ready.minimalCompletionStage();
     }
