@@ -21,16 +21,30 @@ import io.whorl.internal.feed.FeedClock;
 import io.whorl.internal.feed.FollowedBucket;
 import io.whorl.internal.platform.Platform;
 import io.whorl.internal.request.Encoding;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** Tests the listings of a view, which a cluster causes only after long absences or lost writes. */
+/** Tests the listings and siblings of a view, which a cluster causes only after faults. */
 class ViewContentsTest {
     private final Encoding<String, String> encoding = new Encoding<>("values", Codec.utf8(), Codec.utf8(), 100);
     private final List<String> differences = new ArrayList<>();
+    private final AtomicLong skippedMillis = new AtomicLong();
+    private final SkippedTime skipped = new SkippedTime() {
+        @Override
+        public long totalMillis() {
+            return skippedMillis.get();
+        }
+
+        @Override
+        public long nanosSince(long nanoTime) {
+            return Duration.ofMillis(totalMillis()).toNanos();
+        }
+    };
     private final ViewContents<String, String> contents = new ViewContents<>(
             Platform.system(),
             new FollowedBucket<>(
@@ -42,8 +56,7 @@ class ViewContentsTest {
                     null,
                     read -> Optional.of(encoding.decode(read.siblings().get(0).value()))),
             new FollowScope(0, 2, new byte[0], true, ListingContent.ALL),
-            new FeedClock(
-                    Platform.system(), new ClusterClock(System::nanoTime, System::currentTimeMillis, SkippedTime.NONE)),
+            new FeedClock(Platform.system(), new ClusterClock(System::nanoTime, System::currentTimeMillis, skipped)),
             new ViewCharge(MemoryAccount.unlimited(), Long.MAX_VALUE, true),
             (identity, key, before, after, expired) -> differences.add(key + ": " + before + " to " + after));
 
@@ -52,6 +65,25 @@ class ViewContentsTest {
                 new Sibling(new Dot(new Actor(1, 0, ActorRole.REPLICA), counter), encoding.value(value), 0, 0);
         contents.apply(
                 partition, List.of(new KeyChange(encoding.key(key), new ReadResult(List.of(sibling), DotSet.empty()))));
+    }
+
+    @Test
+    void a_key_leaves_the_term_of_a_sibling_as_soon_as_that_expires() {
+        long day = Duration.ofDays(1).toMillis();
+        Actor actor = new Actor(1, 0, ActorRole.REPLICA);
+        List<Sibling> siblings = List.of(
+                new Sibling(new Dot(actor, 2), encoding.value("Oslo"), 2, System.currentTimeMillis() + day),
+                new Sibling(new Dot(actor, 1), encoding.value("Rome"), 1, 0));
+        contents.apply(0, List.of(new KeyChange(encoding.key("ada"), new ReadResult(siblings, DotSet.empty()))));
+        ViewIndex<String, String> byCity = contents.indexBy(city -> city);
+        assertThat(byCity.lookUp("Oslo").get("ada")).isEqualTo("Oslo");
+
+        skippedMillis.set(2 * day);
+        assertThat(contents.asMap().get("ada")).isEqualTo("Rome");
+        assertThat(byCity.lookUp("Oslo").get("ada")).isNull();
+
+        contents.removeExpired();
+        assertThat(byCity.lookUp("Rome")).containsOnlyKeys("ada");
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.QuorumRequestsTest;
+import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.TestPreferenceList;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.handoff.HintOptions;
@@ -85,6 +86,36 @@ class FallbackCoordinationTest {
         for (WorldNode replicaNode : replicaNodes) {
             assertThat(replicaNode.values(bucket, "k", 3)).containsExactly("2");
         }
+    }
+
+    @Test
+    void equal_writes_with_a_context_on_two_fallback_nodes_conflict() {
+        WriteResult first = replicaNodes.get(0).put(bucket, "k", "1").result;
+
+        assertThat(writeOnTwoFallbacks(Mutation.put(WorldNode.bytes("2"), first.history(), 0))
+                        .withoutEqualPuts())
+                .hasSize(2);
+    }
+
+    @Test
+    void equal_plain_puts_on_two_fallback_nodes_do_not_conflict() {
+        assertThat(writeOnTwoFallbacks(QuorumRequestsTest.put("2")).withoutEqualPuts())
+                .hasSize(1);
+    }
+
+    private ReadResult writeOnTwoFallbacks(Mutation write) {
+        cutOffReplicaNodes();
+        world.cut(fallbacks.get(0), fallbacks.get(1));
+        world.run(10);
+        for (WorldNode fallback : fallbacks.subList(0, 2)) {
+            world.until(write(fallback, write, 1, Quorums.SLOPPY, TIMEOUT)::isDone);
+        }
+        world.heal();
+        world.run(60_000);
+        RecordingCallback<ReadResult> read = replicaNodes.get(0).read(bucket, "k", 3);
+        world.until(read::isDone);
+        assertThat(read.result.siblings()).hasSize(2);
+        return read.result;
     }
 
     @Test

@@ -60,6 +60,27 @@ public class WriteForwarderTest {
     }
 
     @Test
+    void a_forwarded_write_that_asks_for_a_sync_waits_for_that_of_each_replica() {
+        caller.put(bucket, "k", "v");
+        for (WorldNode slow : replicaNodes) {
+            slow.storage.holdsSyncs = true;
+            RecordingCallback<WriteResult> put = new RecordingCallback<>();
+            caller.node.submit(
+                    bucket,
+                    new WriteRequest(WorldNode.bytes("k"), QuorumRequestsTest.put("w"), true),
+                    new CoordinatorOptions(3, Optional.of(Quorums.STRICT), WorldNode.TIMEOUT),
+                    put);
+            world.run(100);
+            assertThat(put.isDone()).as("before the sync of %s", slow).isFalse();
+
+            slow.storage.holdsSyncs = false;
+            slow.storage.finishSyncs();
+            world.until(put::isDone);
+            assertThat(put.failure).isNull();
+        }
+    }
+
+    @Test
     void a_duplicate_of_a_forward_to_an_earlier_incarnation_is_not_executed() {
         caller.put(bucket, "k", "v");
         SentMessage forward = forwards().get(0);

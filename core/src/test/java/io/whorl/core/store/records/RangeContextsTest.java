@@ -1,0 +1,56 @@
+package io.whorl.core.store.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.testing.TestStorage;
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.RetiredIncarnations;
+import java.util.Arrays;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class RangeContextsTest {
+    private static final ReplicaId REPLICA = new ReplicaId(1, 0);
+    private static final int KEYS = 10;
+
+    @Test
+    void a_key_has_exactly_the_contexts_of_the_streams_that_covered_it_also_after_a_restart() {
+        SplittableRandom random = new SplittableRandom(1);
+        for (int round = 0; round < 50; round++) {
+            TestStorage storage = new TestStorage();
+            RangeContexts ranges = new RangeContexts(REPLICA, storage);
+            DotSet[] expected = new DotSet[KEYS];
+            Arrays.fill(expected, DotSet.empty());
+            for (int page = 0; page < 5; page++) {
+                int from = random.nextInt(KEYS);
+                int to = random.nextInt(from, KEYS) + 1;
+                DotSet context = DotSet.range(new Actor(random.nextInt(1, 4), 0, ActorRole.REPLICA), 1, 5);
+                WriteBatch batch = new WriteBatch();
+                ranges.add(
+                        new RangeContexts.Range(key(from), to == KEYS ? null : key(to), context),
+                        RetiredIncarnations.none(),
+                        batch);
+                storage.apply(batch);
+                IntStream.range(from, to).forEach(key -> expected[key] = expected[key].join(context));
+            }
+
+            assertContexts(ranges, expected);
+            ranges.recover();
+            assertContexts(ranges, expected);
+        }
+    }
+
+    private static void assertContexts(RangeContexts ranges, DotSet[] expected) {
+        assertThat(IntStream.range(0, KEYS).mapToObj(key -> ranges.contextOf(key(key))))
+                .containsExactly(expected);
+    }
+
+    private static byte[] key(int number) {
+        return new byte[] {(byte) number};
+    }
+}
