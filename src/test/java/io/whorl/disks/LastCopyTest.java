@@ -243,7 +243,7 @@ class LastCopyTest {
     }
 
     private static Path largestTable(Path directory) throws RocksDBException {
-        // A database does not open if the index or the filter of a file in level 0 is damaged.
+        // A database does not open normally if the index or the filter of a file in level 0 is damaged.
         new ClosedDirectory(directory).compact();
         return FileDamage.files(directory, ".*sst").stream()
                 .max(Comparator.comparingLong(file -> file.toFile().length()))

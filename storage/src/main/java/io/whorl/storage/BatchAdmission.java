@@ -1,15 +1,18 @@
 package io.whorl.storage;
 
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.store.StoredSize;
 import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.storage.damage.OpenMode;
 import io.whorl.storage.directory.FreeSpaceGuard;
 import java.util.List;
 import org.rocksdb.RocksDBException;
 
-/** Decides which batches a nearly full disk accepts. */
+/** Decides which batches a nearly full disk accepts, or a database that is {@link OpenMode#LENIENT}. */
 final class BatchAdmission {
     private final RocksHandles rocks;
     private final FreeSpaceGuard freeSpace;
@@ -21,6 +24,14 @@ final class BatchAdmission {
 
     /** Throws if the batch has to wait for space. May delay the caller ({@link WritePacer}). */
     void admit(WriteBatch batch) {
+        if (rocks.isLenient() && needsSpace(batch)) {
+            throw new StorageException(
+                    StorageErrorType.FULL,
+                    "a write was rejected and not applied: the damaged files " + rocks.unopenableTables() + " in "
+                            + rocks.database()
+                            + " have to be repaired first. If no member has their data, stop the node and put intact copies back,"
+                            + " or accept the loss (acceptLoss)");
+        }
         long putBytes = putBytes(batch);
         if (putBytes > 0 && !freeSpace.admits(putBytes) && needsSpace(batch) && !isAdmittedDelete(batch)) {
             throw freeSpace.rejection();

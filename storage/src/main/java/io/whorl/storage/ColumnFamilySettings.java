@@ -2,6 +2,7 @@ package io.whorl.storage;
 
 import io.whorl.core.spi.Space;
 import io.whorl.storage.TieringPolicy.LevelZeroCapacity;
+import io.whorl.storage.damage.OpenMode;
 import io.whorl.storage.directory.DiskBudget;
 import io.whorl.storage.files.TableCompatibility;
 import java.util.Properties;
@@ -25,6 +26,7 @@ import org.rocksdb.IndexType;
  * @param bloom the Bloom filter for column families that serve point lookups
  * @param writeBufferBytes the engine's write buffer budget
  * @param filtersLastLevel whether the last level of the records has Bloom filters
+ * @param isLazy whether tables are read without filters and without the cache ({@link OpenMode#LAZY})
  * @param disk the sizes that the volume allows
  * @param freeBytes the free space of the volume
  */
@@ -34,6 +36,7 @@ record ColumnFamilySettings(
         BloomFilter bloom,
         long writeBufferBytes,
         boolean filtersLastLevel,
+        boolean isLazy,
         DiskBudget disk,
         long freeBytes) {
     private static final int TABLE_FORMAT = 6;
@@ -139,6 +142,12 @@ record ColumnFamilySettings(
                     .setPinTopLevelIndexAndFilter(true)
                     .setIndexBlockRestartInterval(INDEX_RESTART_INTERVAL)
                     .setEnableIndexCompression(false);
+        }
+        if (isLazy) {
+            table.setFilterPolicy(null)
+                    .setNoBlockCache(true)
+                    .setCacheIndexAndFilterBlocks(false)
+                    .setPinL0FilterAndIndexBlocksInCache(false);
         }
         return table;
     }

@@ -2,6 +2,8 @@ package io.whorl.storage;
 
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
+import io.whorl.storage.damage.OpenMode;
+import io.whorl.storage.damage.SetAsideDatabases;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLock;
 import io.whorl.storage.directory.DirectoryLossSignal;
@@ -40,6 +42,11 @@ record OpenDatabase(
 
     /** Fails like {@link RocksStorageEngine#open(Path, RocksOptions, RocksMemory)}, and then leaves nothing open. */
     static OpenDatabase open(Path directory, RocksOptions options, RocksMemory memory) {
+        return open(directory, options, memory, OpenMode.NORMAL);
+    }
+
+    /** @param lastResort the last mode to try */
+    static OpenDatabase open(Path directory, RocksOptions options, RocksMemory memory, OpenMode lastResort) {
         Path absolute = directory.toAbsolutePath().normalize();
         NativeLibrary.load();
         DataDirectory data = new DataDirectory(absolute);
@@ -54,7 +61,7 @@ record OpenDatabase(
             TableCompatibility.check(data.database(), RocksDB.rocksdbVersion());
             NativePath nativePath = NativePath.of(absolute);
             resources.push(nativePath);
-            RocksHandles rocks = openDatabase(data, nativePath, options, memory);
+            RocksHandles rocks = openDatabase(data, nativePath, options, memory, lastResort);
             resources.push(rocks);
             DurableMarker durableMarker = DurableMarker.open(data.durableMarker());
             resources.push(durableMarker);
@@ -63,10 +70,13 @@ record OpenDatabase(
             checkRecovered(absolute, recovered, durableMarker);
             OpenMarker openMarker =
                     OpenMarker.markOpen(data, durableMarker.existed() || recovered > 0, OpenMarker.BOOT_ID);
-            FreeSpaceGuard freeSpace = new FreeSpaceGuard(absolute, options.minFreeBytes());
+            FreeSpaceGuard freeSpace = new FreeSpaceGuard(data.database(), options.minFreeBytes());
             DirectoryLossSignal loss = new DirectoryLossSignal();
             DirectoryWatcher watcher = new DirectoryWatcher(data, lock, rocks::db, loss);
             resources.push(watcher);
+            new SetAsideDatabases(data)
+                    .moveObstacle()
+                    .ifPresent(obstacle -> LOG.warn("Damaged files could not be healed: {}", obstacle));
             complete = true;
             return new OpenDatabase(absolute, rocks, durableMarker, openMarker, freeSpace, watcher, loss, resources);
         } catch (IOException e) {
@@ -79,11 +89,12 @@ record OpenDatabase(
     }
 
     private static RocksHandles openDatabase(
-            DataDirectory data, NativePath nativePath, RocksOptions options, RocksMemory memory) throws IOException {
+            DataDirectory data, NativePath nativePath, RocksOptions options, RocksMemory memory, OpenMode lastResort)
+            throws IOException {
         Path database = nativePath.path().resolve(data.database().getFileName());
         boolean create = data.isUnused();
         try {
-            return RocksHandles.open(database, options, memory, create);
+            return RocksHandles.open(database, options, memory, create, lastResort);
         } catch (RocksDBException e) {
             StorageException failure = data.errors().translateOpen(e);
             if (failure.kind() != StorageErrorType.CORRUPTION) {

@@ -4,9 +4,11 @@ import io.whorl.core.spi.Space;
 import io.whorl.storage.RocksMemory.RocksMemoryLease;
 import io.whorl.storage.damage.DamageMarker;
 import io.whorl.storage.damage.ManifestSeal;
+import io.whorl.storage.damage.OpenMode;
 import io.whorl.storage.damage.RecoveryRehearsal;
 import io.whorl.storage.damage.RepairableDatabase;
 import io.whorl.storage.damage.StartupScrub;
+import io.whorl.storage.damage.TableFile;
 import io.whorl.storage.directory.DiskBudget;
 import io.whorl.storage.files.RocksNames;
 import io.whorl.storage.files.TableCompatibility;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
@@ -31,6 +34,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +65,9 @@ final class RocksHandles implements RepairableDatabase {
     private final RocksOptions options;
     private final RocksMemory memory;
     private final boolean filtersLastLevel;
+    private final OpenMode lastResort;
     private RocksDB db;
+    private WriteErrorTracker writeErrors;
     private List<ColumnFamilyHandle> allFamilies;
     private ReadOptions readOptions;
     private WriteOptions nonBlockingWriteOptions;
@@ -72,10 +78,14 @@ final class RocksHandles implements RepairableDatabase {
     /** The sequence number that {@link #reopen} has to recover. */
     private long sequenceAtClose;
 
+    private volatile OpenMode mode;
+    private volatile List<String> unopenableTables = List.of();
     private volatile boolean isCompacting;
     private volatile RocksDBException reopenError;
 
-    private RocksHandles(Path database, RocksOptions options, RocksMemory memory, boolean filtersLastLevel) {
+    private RocksHandles(
+            Path database, RocksOptions options, RocksMemory memory, boolean filtersLastLevel, OpenMode lastResort) {
+        this.lastResort = lastResort;
         this.database = database;
         this.options = options;
         this.memory = memory;
@@ -92,29 +102,31 @@ final class RocksHandles implements RepairableDatabase {
      *
      * @param memory the budget for its block cache and write buffers
      * @param create true to create a missing database, false to treat its absence as an error
+     * @param lastResort the last mode to try, now and whenever the database is reopened
      */
-    static RocksHandles open(Path database, RocksOptions options, RocksMemory memory, boolean create)
+    static RocksHandles open(
+            Path database, RocksOptions options, RocksMemory memory, boolean create, OpenMode lastResort)
             throws RocksDBException {
-        RocksHandles handles = open(database, options, memory, create, true);
+        RocksHandles handles = new RocksHandles(database, options, memory, true, lastResort);
+        handles.openOrClose(create, Optional.empty());
         if (handles.recordFilterBytes <= memory.bytesPerEngine()) {
             return handles;
         }
         handles.close();
         LOG.debug("the Bloom filters of {} exceed the block cache; its last level will have none", database);
-        return open(database, options, memory, false, false);
+        handles = new RocksHandles(database, options, memory, false, lastResort);
+        handles.openOrClose(false, Optional.empty());
+        return handles;
     }
 
-    private static RocksHandles open(
-            Path database, RocksOptions options, RocksMemory memory, boolean create, boolean filtersLastLevel)
+    static RocksHandles open(Path database, RocksOptions options, RocksMemory memory, boolean create)
             throws RocksDBException {
-        RocksHandles handles = new RocksHandles(database, options, memory, filtersLastLevel);
-        handles.openOrClose(create, Optional.empty());
-        return handles;
+        return open(database, options, memory, create, OpenMode.NORMAL);
     }
 
     @Override
     public RocksHandles openClone(Path files, Space emptied) throws RocksDBException {
-        RocksHandles clone = new RocksHandles(files, options, memory, filtersLastLevel);
+        RocksHandles clone = new RocksHandles(files, options, memory, filtersLastLevel, OpenMode.NORMAL);
         clone.sequenceAtClose = db.getLatestSequenceNumber();
         clone.openOrClose(false, Optional.of(emptied));
         return clone;
@@ -154,26 +166,48 @@ final class RocksHandles implements RepairableDatabase {
         return isCompacting;
     }
 
+    /** See {@link OpenMode#LENIENT}. */
+    boolean isLenient() {
+        return mode == OpenMode.LENIENT;
+    }
+
+    @Override
+    public List<String> unopenableTables() {
+        return unopenableTables;
+    }
+
     private void openOrClose(boolean create, Optional<Space> emptied) throws RocksDBException {
-        try {
-            openAll(create, emptied);
-        } catch (RocksDBException | RuntimeException | Error e) {
-            close();
-            throw e;
+        RocksDBException damage = null;
+        for (OpenMode attempt : EnumSet.range(OpenMode.NORMAL, create ? OpenMode.NORMAL : lastResort)) {
+            try {
+                mode = attempt;
+                openAll(create, emptied);
+                return;
+            } catch (RocksDBException e) {
+                close();
+                TableFile.requireCorruption(e);
+                damage = damage == null ? e : damage;
+            } catch (RuntimeException | Error e) {
+                close();
+                throw e;
+            }
         }
+        throw damage;
     }
 
     private void openAll(boolean create, Optional<Space> emptied) throws RocksDBException {
         RocksMemoryLease lease = register(memory.acquire());
-        DiskBudget disk = DiskBudget.of(database.getParent());
+        Path volume = Files.isDirectory(database) ? database : database.getParent();
+        DiskBudget disk = DiskBudget.of(volume);
         ColumnFamilySettings settings = new ColumnFamilySettings(
                 options,
                 lease.cache(),
                 register(new BloomFilter(BLOOM_BITS_PER_KEY, false)),
                 memory.writeBufferBytesPerEngine(),
                 filtersLastLevel,
+                mode != OpenMode.NORMAL,
                 disk,
-                database.getParent().toFile().getUsableSpace());
+                volume.toFile().getUsableSpace());
         DBOptions dbOptions = register(dbOptions(disk, lease, create));
         List<ColumnFamilyDescriptor> descriptors = new ArrayList<>();
         descriptors.add(new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, register(settings.journal())));
@@ -183,11 +217,12 @@ final class RocksHandles implements RepairableDatabase {
         ManifestSeal.check(database);
         if (emptied.isEmpty() && !create && Files.exists(database.resolve("CURRENT"))) {
             List<LiveFileMetaData> tables = RecoveryRehearsal.run(database, sequenceAtClose, dbOptions, descriptors);
+            unopenableTables = mode == OpenMode.NORMAL ? List.of() : StartupScrub.unopenableTables(this, tables);
             if (db == null) {
                 StartupScrub.run(this, tables);
             }
         }
-        isCompacting = emptied.isEmpty() && !DamageMarker.isAnyIn(database);
+        isCompacting = emptied.isEmpty() && mode == OpenMode.NORMAL && !DamageMarker.isAnyIn(database);
         descriptors.forEach(family -> family.getOptions().setDisableAutoCompactions(!isCompacting));
         if (emptied.isPresent()) {
             emptyFamily(familyIndex(emptied.get()), dbOptions, descriptors);
@@ -201,6 +236,7 @@ final class RocksHandles implements RepairableDatabase {
         allFamilies = List.copyOf(handles);
         ManifestSeal.write(database, db);
         recordFilterBytes = db.getLongProperty(family(Space.RECORDS), KEYS_PROPERTY) * BLOOM_BITS_PER_KEY / Byte.SIZE;
+        writeErrors = new WriteErrorTracker(isLenient());
         readOptions = register(new ReadOptions());
         nonBlockingWriteOptions = register(new WriteOptions().setNoSlowdown(true));
         blockingWriteOptions = register(new WriteOptions());
@@ -239,7 +275,7 @@ final class RocksHandles implements RepairableDatabase {
         }
         return db.setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
-                .setParanoidChecks(true)
+                .setParanoidChecks(!isLenient())
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 .setWriteBufferManager(lease.buffers())
                 .setMaxTotalWalSize(Math.min(options.maxTotalWalBytes(), disk.maxWalBytes()))
@@ -306,6 +342,14 @@ final class RocksHandles implements RepairableDatabase {
     @Override
     public List<ColumnFamilyHandle> families() {
         return allFamilies;
+    }
+
+    void write(WriteOptions writeOptions, WriteBatch batch) throws RocksDBException {
+        writeErrors.write(db, writeOptions, batch);
+    }
+
+    WriteErrorTracker writeErrors() {
+        return writeErrors;
     }
 
     ReadOptions readOptions() {

@@ -13,6 +13,7 @@ import io.whorl.storage.RocksCursor.ScanMode;
 import io.whorl.storage.damage.DamagedTables;
 import io.whorl.storage.damage.LossFence;
 import io.whorl.storage.damage.OfflineWork;
+import io.whorl.storage.damage.OpenMode;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import io.whorl.storage.directory.FreeSpaceGuard;
@@ -121,7 +122,18 @@ public final class RocksStorageEngine implements StorageEngine {
     static RocksStorageEngine open(
             Path directory, RocksOptions options, RocksMemory memory, WalSyncer.LogSync walSync) {
         Objects.requireNonNull(options, "options must not be null; use RocksOptions.defaults()");
-        OpenDatabase database = OpenDatabase.open(directory, options, memory);
+        return start(OpenDatabase.open(directory, options, memory), memory, walSync);
+    }
+
+    /**
+     * Like {@link #open(Path, RocksOptions, RocksMemory)}, but also opens a database with a damaged filter, index or footer, and
+     * leaves that file to the repair. The engine may reject writes until then ({@link OpenMode}).
+     */
+    public static RocksStorageEngine openDamaged(Path directory, RocksOptions options, RocksMemory memory) {
+        return start(OpenDatabase.open(directory, options, memory, OpenMode.LENIENT), memory, RocksDB::syncWal);
+    }
+
+    private static RocksStorageEngine start(OpenDatabase database, RocksMemory memory, WalSyncer.LogSync walSync) {
         try {
             RocksStorageEngine engine = new RocksStorageEngine(database, memory, walSync);
             database.resources().push(engine.upkeep);
@@ -207,7 +219,7 @@ public final class RocksStorageEngine implements StorageEngine {
             return false;
         }
         try {
-            return freeSpace.isEnough() && (!writer.hasFailed() || hasResumed());
+            return !rocks.isLenient() && freeSpace.isEnough() && (!writer.hasFailed() || hasResumed());
         } finally {
             guard.exit(stripe);
         }

@@ -3,7 +3,6 @@ package io.whorl.storage;
 import io.whorl.storage.directory.FreeSpaceGuard;
 import io.whorl.storage.directory.StorageErrorTranslator;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -57,11 +56,11 @@ final class StallAwareWriter {
         long lastBusyNanos = System.nanoTime();
         while (true) {
             try {
-                rocks.db().write(writeOptions, batch);
+                rocks.write(writeOptions, batch);
                 onWritten();
                 return;
             } catch (RocksDBException e) {
-                if (!isStall(e)) {
+                if (!WriteErrorTracker.isStall(e)) {
                     failed = true;
                     ranOutOfSpace = ranOutOfSpace || errors.isLackOfSpace(e);
                     throw e;
@@ -99,7 +98,7 @@ final class StallAwareWriter {
     /** Returns true if RocksDB accepts writes, which it tests with an empty batch. Does not wait for a stall. */
     boolean probe() {
         try (WriteBatch empty = new WriteBatch()) {
-            rocks.db().write(rocks.nonBlockingWriteOptions(), empty);
+            rocks.write(rocks.nonBlockingWriteOptions(), empty);
             onWritten();
             return true;
         } catch (RocksDBException e) {
@@ -113,10 +112,6 @@ final class StallAwareWriter {
             ranOutOfSpace = false;
             failed = false;
         }
-    }
-
-    private static boolean isStall(RocksDBException e) {
-        return e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete;
     }
 
     private boolean hasBackgroundWork() throws RocksDBException {

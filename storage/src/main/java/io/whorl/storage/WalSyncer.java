@@ -120,19 +120,22 @@ final class WalSyncer {
             }
             position = applied;
         } catch (RocksDBException e) {
-            RocksDBException cause = writeError().orElse(e);
+            RocksDBException known = rocks.writeErrors().onFailure(e);
+            RocksDBException cause = StorageErrorTranslator.refersToPreviousError(known)
+                    ? writeError().orElse(known)
+                    : known;
             throw errors.isLackOfSpace(cause)
                     ? errors.fatalLackOfSpace("syncing the write-ahead log", cause)
-                    : errors.translateSync("syncing the write-ahead log", e);
+                    : errors.translateSync("syncing the write-ahead log", cause);
         } catch (IOException e) {
             throw errors.translateSync("updating the DURABLE file", e);
         }
     }
 
-    /** After a failed write, a sync reports only a "previous error". A further write reports which one. */
+    /** A write that has just failed may not have recorded its error yet. A further write waits for it. */
     private Optional<RocksDBException> writeError() {
         try (WriteBatch empty = new WriteBatch()) {
-            rocks.db().write(rocks.nonBlockingWriteOptions(), empty);
+            rocks.write(rocks.nonBlockingWriteOptions(), empty);
             return Optional.empty();
         } catch (RocksDBException e) {
             return Optional.of(e);

@@ -15,6 +15,7 @@ import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.storage.damage.DamageMarker;
 import io.whorl.storage.damage.DamagedTables;
 import io.whorl.storage.damage.LossFence;
+import io.whorl.storage.damage.OpenMode;
 import io.whorl.storage.damage.SetAsideDatabases;
 import io.whorl.storage.damage.TableFile;
 import io.whorl.storage.damage.TableScrubber;
@@ -31,6 +32,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,7 +41,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+import org.rocksdb.TableProperties;
 
 /** Damages a database of three replicas, whose newer file overwrites the even keys and deletes the odd ones. */
 class DatabaseRepairTest {
@@ -349,10 +354,10 @@ class DatabaseRepairTest {
     }
 
     @Test
-    void keeps_a_linked_database_as_it_is_and_repairs_it_once_it_is_moved_back(@TempDir Path other) throws Exception {
+    void keeps_a_database_that_cannot_be_set_aside_and_repairs_it_once_it_can(@TempDir Path other) throws Exception {
         writeFiles();
         Path file = flip(150, NEW);
-        Path target = Files.move(file.getParent(), other.resolve("rocks"));
+        Path target = Files.move(file.getParent(), other.resolve("r".repeat(250))); // too long for a suffix
         SymbolicLinks.create(file.getParent(), target);
         try (StorageEngine engine = open()) {
             await("the last attempt").untilAsserted(() -> {
@@ -378,19 +383,12 @@ class DatabaseRepairTest {
         Path file = flip(150, NEW);
         AtomicInteger attempts = new AtomicInteger();
         try (RocksHandles rocks = openHandles()) {
-            DamagedTables damaged = new DamagedTables(
-                    directory,
-                    rocks,
-                    new FreeSpaceGuard(directory, 0),
-                    new DirectoryLossSignal(),
-                    new HeapStorageEngine(),
-                    new LossFence(),
-                    work -> {
-                        if (attempts.incrementAndGet() == 1) {
-                            throw new IOException("No space left on device");
-                        }
-                        return true;
-                    });
+            DamagedTables damaged = damagedTables(rocks, new HeapStorageEngine(), work -> {
+                if (attempts.incrementAndGet() == 1) {
+                    throw new IOException("No space left on device");
+                }
+                return true;
+            });
             assertThatThrownBy(() -> TableFile.verify(file, true))
                     .isInstanceOfSatisfying(RocksDBException.class, damaged::report);
             damaged.check();
@@ -407,14 +405,7 @@ class DatabaseRepairTest {
         Path file = flip(150, NEW);
         Files.write(file, beforeFlip);
         try (RocksHandles rocks = openHandles()) {
-            DamagedTables damaged = new DamagedTables(
-                    directory,
-                    rocks,
-                    new FreeSpaceGuard(directory, 0),
-                    new DirectoryLossSignal(),
-                    new HeapStorageEngine(),
-                    new LossFence(),
-                    work -> true);
+            DamagedTables damaged = damagedTables(rocks, new HeapStorageEngine(), work -> true);
             while (damaged.report(TableFile.corruption("checksum mismatch in " + file))) {
                 damaged.check();
             }
@@ -467,6 +458,227 @@ class DatabaseRepairTest {
             await("the examination").until(() -> engine.purgeObstacle().isPresent());
         }
         assertThat(file).exists();
+    }
+
+    @Test
+    void repairs_a_linked_database_beside_its_target(@TempDir Path other) throws Exception {
+        writeFiles();
+        Path file = flip(150, NEW);
+        SymbolicLinks.create(file.getParent(), Files.move(file.getParent(), other.resolve("db")));
+        assertThat(new SetAsideDatabases(new DataDirectory(directory)).moveObstacle())
+                .isEmpty();
+        try (StorageEngine engine = open()) {
+            assertUnreadable(engine, 150);
+            awaitGone(file);
+            quarantine(engine, 150);
+            assertLostOnlyAround(engine, 150);
+        }
+        assertThat(file.getParent()).isSymbolicLink();
+        assertThat(other.toFile().list()).containsExactlyInAnyOrder("db", "db.damaged-1");
+    }
+
+    @Test
+    void a_replica_is_quarantined_after_a_restart_that_follows_the_repair_at_once() throws Exception {
+        writeFiles();
+        Path file = flip(150, NEW);
+        byte[] origin = ReplicaKeys.origin(replica(150));
+        try (StorageEngine engine = open()) {
+            engine.apply(new WriteBatch().put(Space.META, origin, new byte[1]));
+            assertUnreadable(engine, 150);
+            awaitGone(file);
+        }
+        try (StorageEngine engine = open()) {
+            assertThat(engine.get(Space.META, ReplicaKeys.health(replica(150))))
+                    .isNotNull()
+                    .matches(mark -> StoredValueCodec.openHealth(mark).health() == ReplicaHealth.UNREADABLE);
+            assertThat(engine.get(Space.META, origin)).isNull();
+            assertThat(engine.get(Space.META, ReplicaKeys.health(replica(50)))).isNull();
+        }
+    }
+
+    @Test
+    void keeps_an_unflushed_new_key_within_a_damaged_block() throws Exception {
+        writeFiles();
+        Path file = flip(150, NEW);
+        byte[] before = Arrays.copyOf(key(149), key(149).length + 1);
+        try (StorageEngine engine = open()) {
+            engine.apply(new WriteBatch().put(space, before, value(0, NEW)));
+            assertUnreadable(engine, 150);
+            awaitGone(file);
+            quarantine(engine, 150);
+            assertThat(engine.get(space, before)).isEqualTo(value(0, NEW));
+        }
+    }
+
+    @Test
+    void leaves_a_bad_sector_to_a_replacement_if_there_can_be_one() throws Exception {
+        writeFiles();
+        Path file = flip(150, NEW);
+        AtomicInteger repairs = new AtomicInteger();
+        try (RocksHandles rocks = openHandles()) {
+            StorageEngine replicas = new HeapStorageEngine();
+            replicas.apply(new WriteBatch().put(Space.META, ReplicaKeys.used(replica(150)), new byte[0]));
+            DamagedTables damaged = damagedTables(rocks, replicas, work -> repairs.incrementAndGet() > 0);
+            damaged.ledger().setRestorable(replica -> true);
+            damaged.report(
+                    new RocksDBException("While pread offset 0 len 4096: rocks/" + file.getFileName() + ": I/O error"));
+            damaged.check();
+            assertThat(repairs).hasValue(0);
+            assertThat(new DamageMarker(file.getParent()).table()).isPresent();
+            assertThat(damaged.ledger().replicasWithLostEntries())
+                    .as("the result of an examination")
+                    .isEmpty();
+            assertThat(damaged.ledger().delaysSalvage(replica(150))).isTrue();
+
+            damaged.ledger().setReplaceable(false);
+            damaged.check();
+            assertThat(damaged.ledger().replicasWithLostEntries()).containsExactly(replica(150));
+            assertThat(repairs).hasValue(1);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RECORDS", "HINTS", "META"})
+    void a_damaged_filter_costs_no_entry_and_no_write(Space damagedSpace) throws Exception {
+        space = damagedSpace;
+        writeFiles();
+        Path file = makeUnopenable(NEW, TablePart.FILTER);
+        try (StorageEngine engine = openDamaged()) {
+            engine.apply(new WriteBatch().put(Space.RECORDS, key(0), value(0, NEW)));
+            if (space != Space.META) {
+                awaitGone(file);
+            }
+            assertNothingLost(engine);
+            assertThat(engine.lossConsent().replicasWithLostEntries()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"RECORDS, INDEX", "RECORDS, FOOTER", "DOTS, FOOTER"})
+    void a_file_that_does_not_open_costs_no_newer_value(Space damagedSpace, TablePart part) throws Exception {
+        space = damagedSpace;
+        writeFiles();
+        Path file = makeUnopenable(OLD, part);
+        try (StorageEngine engine = openDamaged()) {
+            engine.lossConsent().setRestorable(replica -> true);
+            awaitGone(file);
+            assertThat(engine.hasSpace()).isTrue();
+        }
+        try (StorageEngine engine = open()) {
+            assertNothingLost(engine);
+        }
+    }
+
+    @Test
+    void a_damaged_footer_admits_no_new_value_and_no_old_one_until_the_file_is_back() throws Exception {
+        writeFiles();
+        Path file = makeUnopenable(NEW, TablePart.FOOTER);
+        try (StorageEngine engine = openDamaged()) {
+            await("the examination").until(() -> engine.purgeObstacle().isPresent());
+            assertUnreadable(engine, 151);
+            assertThat(engine.hasSpace()).isFalse();
+            assertThatThrownBy(() -> engine.apply(new WriteBatch().put(space, key(1), value(1, NEW))))
+                    .hasMessageContaining("have to be repaired first");
+        }
+        Files.write(file, beforeFlip);
+        try (StorageEngine engine = openDamaged()) {
+            assertNothingLost(engine);
+            assertThat(engine.hasSpace()).isTrue();
+        }
+    }
+
+    @Test
+    void a_lenient_database_accepts_no_write_after_a_failed_one_until_it_is_reopened() throws Exception {
+        writeFiles();
+        Path file = makeUnopenable(NEW, TablePart.FOOTER);
+        try (RocksHandles rocks =
+                        RocksHandles.open(file.getParent(), RocksOptions.defaults(), memory, false, OpenMode.LENIENT);
+                org.rocksdb.WriteBatch batch = new org.rocksdb.WriteBatch()) {
+            RocksDBException error = rocks.writeErrors().onFailure(new RocksDBException("the log is torn"));
+            assertThatThrownBy(() -> rocks.write(rocks.blockingWriteOptions(), batch))
+                    .isSameAs(error);
+
+            rocks.reopen();
+            rocks.write(rocks.blockingWriteOptions(), batch);
+        }
+    }
+
+    @Test
+    void a_damaged_footer_does_not_hide_a_damaged_log() throws Exception {
+        writeFiles();
+        try (StorageEngine engine = open()) {
+            for (int i = 0; i < KEYS; i += 2) {
+                engine.apply(new WriteBatch().put(space, key(i), value(i, NEW)));
+            }
+        }
+        Path log = directory
+                .resolve("rocks")
+                .toFile()
+                .listFiles((parent, name) -> name.endsWith(".log"))[0]
+                .toPath();
+        makeUnopenable(OLD, TablePart.FOOTER);
+        byte[] bytes = Files.readAllBytes(log);
+        bytes[5_000] ^= 1;
+        Files.write(log, bytes);
+
+        assertThatThrownBy(() -> openDamaged().close()).hasMessageContaining("found corrupt");
+        assertThat(log).hasBinaryContent(bytes);
+    }
+
+    @Test
+    void does_not_open_without_a_file_of_the_metadata() throws Exception {
+        space = Space.META;
+        writeFiles();
+        makeUnopenable(NEW, TablePart.FOOTER);
+
+        assertThatThrownBy(() -> openDamaged().close()).hasMessageContaining("found corrupt");
+    }
+
+    private enum TablePart {
+        FILTER,
+        INDEX,
+        FOOTER
+    }
+
+    private Path makeUnopenable(int version, TablePart part) throws IOException, RocksDBException {
+        Path file = flip(150, version);
+        byte[] bytes = beforeFlip.clone();
+        try (Options options = new Options();
+                SstFileReader reader = new SstFileReader(options)) {
+            reader.open(file.toString());
+            TableProperties sizes = reader.getTableProperties();
+            long offset = switch (part) {
+                case FILTER -> sizes.getDataSize() + 20;
+                case INDEX -> sizes.getDataSize() + sizes.getFilterSize() + sizes.getIndexSize() / 4;
+                case FOOTER -> bytes.length - 1;
+            };
+            bytes[(int) offset] ^= 1;
+        }
+        Files.write(file, bytes);
+        assertThatThrownBy(() -> open().close()).hasMessageContaining("found corrupt");
+        return file;
+    }
+
+    private StorageEngine openDamaged() {
+        return RocksStorageEngine.openDamaged(directory, RocksOptions.defaults(), memory);
+    }
+
+    private void assertNothingLost(StorageEngine engine) {
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(engine.get(space, key(i))).as("key %d", i).isEqualTo(i % 2 == 0 ? value(i, NEW) : null);
+        }
+    }
+
+    private DamagedTables damagedTables(
+            RocksHandles rocks, StorageEngine engine, DamagedTables.DatabaseReopener reopener) {
+        return new DamagedTables(
+                directory,
+                rocks,
+                new FreeSpaceGuard(directory, 0),
+                new DirectoryLossSignal(),
+                engine,
+                new LossFence(),
+                reopener);
     }
 
     private RocksHandles openHandles() throws RocksDBException {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 
 /** Tests that the engine counts a batch as durable only if a sync has covered it. */
 class WalSyncerTest {
@@ -105,6 +106,20 @@ class WalSyncerTest {
             assertThat(wal.hasFailed()).isTrue();
             assertThatThrownBy(wal::rejectAfterFailure).hasMessage("the directory was moved");
             assertThatThrownBy(() -> await(wal.syncs()::add)).hasMessageContaining("the directory was moved");
+        });
+    }
+
+    @Test
+    void a_sync_after_a_failed_write_reports_the_error_of_that_write() throws Exception {
+        withSyncer((database, wal) -> {
+            database.rocks()
+                    .writeErrors()
+                    .onFailure(new RocksDBException(new Status(Status.Code.IOError, Status.SubCode.NoSpace, "full")));
+            logSync = db -> {
+                throw new RocksDBException("Writer has previous error.");
+            };
+
+            assertThatThrownBy(() -> await(wal.syncs()::add)).hasMessageContaining("no space was left");
         });
     }
 

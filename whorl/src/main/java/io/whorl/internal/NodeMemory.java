@@ -84,7 +84,15 @@ public final class NodeMemory {
 
     /** Opens a node's storage engine in this data directory, with the node's share of the memory. */
     public StorageEngine storage(Path directory) {
-        RocksStorageEngine engine = RocksStorageEngine.open(directory, limit(RocksOptions.defaults()), rocks);
+        return withCache(RocksStorageEngine.open(directory, limit(RocksOptions.defaults()), rocks));
+    }
+
+    /** Like {@link #storage}, with {@link RocksStorageEngine#openDamaged}. */
+    public StorageEngine damagedStorage(Path directory) {
+        return withCache(RocksStorageEngine.openDamaged(directory, limit(RocksOptions.defaults()), rocks));
+    }
+
+    private StorageEngine withCache(RocksStorageEngine engine) {
         try {
             long seed = Platform.system().random().nextLong();
             return new CachingStorageEngine(engine, cacheBytes() / nodes - rocks.journalBytesPerEngine(), seed);

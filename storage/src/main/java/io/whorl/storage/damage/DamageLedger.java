@@ -20,6 +20,9 @@ final class DamageLedger implements LossConsent {
 
     final Set<String> beyondRepair = ConcurrentHashMap.newKeySet();
 
+    /** The files for which the disk has reported a read error. */
+    final Set<String> unreadable = ConcurrentHashMap.newKeySet();
+
     private final LossFence fence;
     private final Set<ReplicaId> accepted = ConcurrentHashMap.newKeySet();
     private final Runnable onConsent;
@@ -61,6 +64,11 @@ final class DamageLedger implements LossConsent {
         return isReplaceable && accepted.isEmpty();
     }
 
+    /** Even finding the affected replicas reads a bad sector many times, which a replacement makes unnecessary. */
+    boolean isLeftUnexamined(String table) {
+        return unreadable.contains(table) && awaitsReplacement();
+    }
+
     private void signalConsent() {
         if (postponed.values().stream().anyMatch(this::coversAll)) {
             onConsent.run();
@@ -70,6 +78,7 @@ final class DamageLedger implements LossConsent {
     @Override
     public boolean delaysSalvage(ReplicaId replica) {
         return !pending.isEmpty()
+                || postponed.keySet().stream().anyMatch(this::isLeftUnexamined)
                 || postponedReplicas().anyMatch(replica::equals)
                 || (!beyondRepair.isEmpty() && !mayLose().test(replica));
     }

@@ -8,6 +8,7 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.storage.directory.BackgroundCheck;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import io.whorl.storage.directory.FreeSpaceGuard;
+import io.whorl.storage.directory.ReadErrors;
 import io.whorl.storage.files.RocksNames;
 import java.io.File;
 import java.io.IOException;
@@ -100,6 +101,7 @@ public final class DamagedTables {
         boolean isScrubOverdue = scrubber.isOverdue(Instant.now());
         marker.table().ifPresent(ledger.pending::add);
         postponedMarker.table().ifPresent(ledger.pending::add);
+        rocks.unopenableTables().forEach(this::reportUnopenable);
         thread.start();
         if (isScrubOverdue || isRepairPending()) {
             thread.wake();
@@ -124,12 +126,24 @@ public final class DamagedTables {
 
     /** Takes note of any error. Returns true if its cause is damage whose repair will be tried. */
     public boolean report(RocksDBException error) {
-        Optional<String> name = TableDamage.tableOf(error, rocks).filter(table -> !ledger.beyondRepair.contains(table));
-        if (name.isPresent() && !ledger.postponed.containsKey(name.get()) && ledger.pending.add(name.get())) {
-            LOG.warn("A table file is damaged: {}. Check the disk", error.getMessage());
+        Optional<String> name = TableDamage.tableOf(error, rocks);
+        name.filter(table -> ReadErrors.isFailedRead(error)).ifPresent(ledger.unreadable::add);
+        return name.isPresent() && report(name.get(), error.getMessage());
+    }
+
+    private void reportUnopenable(String name) {
+        report(name, "the filter, index or footer of " + rocks.database().resolve(name) + " cannot be read");
+    }
+
+    private boolean report(String name, String damage) {
+        if (ledger.beyondRepair.contains(name)) {
+            return false;
+        }
+        if (!ledger.postponed.containsKey(name) && ledger.pending.add(name)) {
+            LOG.warn("A table file is damaged: {}. Check the disk", damage);
             thread.wake();
         }
-        return name.isPresent();
+        return true;
     }
 
     public boolean isRepairPending() {
@@ -163,6 +177,9 @@ public final class DamagedTables {
 
     /** Repairs the reported files, or else verifies those that are due. */
     public void check() {
+        if (loss.failure() == null) {
+            rocks.unopenableTables().forEach(this::reportUnopenable);
+        }
         // A compaction can replace a file whose damage comes and goes.
         ledger.beyondRepair.removeIf(name -> Files.notExists(rocks.database().resolve(name)));
         ledger.postponed.forEach((name, replicas) -> {
@@ -244,7 +261,13 @@ public final class DamagedTables {
             return true;
         }
         postponedMarker.write(name);
-        List<ReplicaId> replicas = repair.affectedReplicas(table);
+        if (ledger.unreadable.contains(name) || ReadErrors.isFailedRead(damage.get())) {
+            ledger.unreadable.add(name);
+            preferReplacement(name, "many reads of a bad sector, each of which can last seconds");
+        }
+        List<ReplicaId> replicas = ledger.isLeftUnexamined(name)
+                ? ledger.postponed.getOrDefault(name, List.of())
+                : repair.affectedReplicas(table);
         ledger.postponed.put(name, replicas);
         Predicate<ReplicaId> mayLose = ledger.mayLose();
         if (mayRepair(name, replicas)) {
@@ -266,17 +289,20 @@ public final class DamagedTables {
         // The clone has a copy of the log, and its recovery writes that once more.
         long requiredBytes = bytes + 2 * logBytes();
         boolean isCostly = bytes > MAX_QUICK_REPAIR_BYTES || !freeSpace.hasSpaceFor(requiredBytes);
-        if (isCostly && marker.table().isEmpty()) {
-            LOG.warn(
-                    "Repairing {} takes a copy of {} bytes, so the node replaces itself if it can",
-                    rocks.database(),
-                    requiredBytes);
-            marker.write(name);
+        if (isCostly) {
+            preferReplacement(name, "a copy of " + requiredBytes + " bytes");
         }
-        boolean prefersReplacement = isCostly || marker.names(name);
+        boolean prefersReplacement = isCostly || marker.names(name) || ledger.unreadable.contains(name);
         return !(prefersReplacement && ledger.awaitsReplacement())
                 && ledger.coversAll(replicas)
                 && freeSpace.admitsPurge(requiredBytes);
+    }
+
+    private void preferReplacement(String name, String cost) {
+        if (marker.table().isEmpty()) {
+            LOG.warn("Repairing {} takes {}, so the node replaces itself if it can", rocks.database(), cost);
+            marker.write(name);
+        }
     }
 
     private long logBytes() {
@@ -298,6 +324,7 @@ public final class DamagedTables {
     /** Compactions resume when the database is reopened, unless another file has a marker. */
     private void forget(String name) {
         hasRejectedWrite = false;
+        ledger.unreadable.remove(name);
         ledger.postponed.remove(name);
         ledger.postponed.keySet().stream().findAny().ifPresentOrElse(postponedMarker::write, postponedMarker::delete);
         if (marker.names(name)) {

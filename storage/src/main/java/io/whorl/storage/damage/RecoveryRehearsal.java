@@ -25,7 +25,8 @@ public final class RecoveryRehearsal {
     private RecoveryRehearsal() {}
 
     /**
-     * Throws if a recovery would lose synced batches, or if a table file is missing or short.
+     * Throws if a recovery would lose synced batches, or if a table file is missing or short. Without paranoid checks, a file
+     * that a repair can replace only has to exist.
      *
      * @param minSequence a sequence number that has to be recovered even if it was not synced
      * @return the table files
@@ -33,6 +34,9 @@ public final class RecoveryRehearsal {
     public static List<LiveFileMetaData> run(
             Path database, long minSequence, DBOptions options, List<ColumnFamilyDescriptor> families)
             throws RocksDBException {
+        if (!options.paranoidChecks()) {
+            requireIntactLogAndMetadata(database, minSequence, options, families);
+        }
         OptionalLong durable = DurableMarker.sequenceIn(new DataDirectory(database.getParent()).durableMarker());
         long required = Math.max(minSequence, durable.orElse(0));
         List<LiveFileMetaData> tables;
@@ -48,7 +52,7 @@ public final class RecoveryRehearsal {
                             "the log (rocks/*.log) or the manifest has lost batches that had been synced");
                 }
                 tables = db.getLiveFilesMetaData();
-                requireWholeTables(database, tables);
+                requireTables(database, tables, options.paranoidChecks());
             }
         }
         // An older version protects its recovery with hard links, and leaves them behind if it is killed.
@@ -57,11 +61,26 @@ public final class RecoveryRehearsal {
         return tables;
     }
 
+    /** Without paranoid checks, a recovery would skip a damaged record of the log, and apply the batches that follow it. */
+    private static void requireIntactLogAndMetadata(
+            Path database, long minSequence, DBOptions lenient, List<ColumnFamilyDescriptor> families)
+            throws RocksDBException {
+        List<ColumnFamilyDescriptor> metadata = families.stream()
+                .filter(family -> !TableDamage.peersCanRestore(family.getName()))
+                .toList();
+        try (DBOptions strict = new DBOptions(lenient)
+                .setParanoidChecks(true)
+                .setWalRecoveryMode(WALRecoveryMode.TolerateCorruptedTailRecords)) {
+            run(database, minSequence, strict, metadata);
+        }
+    }
+
     /** RocksDB itself checks only the files that it opens in advance. */
-    private static void requireWholeTables(Path database, List<LiveFileMetaData> tables) throws RocksDBException {
+    private static void requireTables(Path database, List<LiveFileMetaData> tables, boolean mustBeWhole)
+            throws RocksDBException {
         for (LiveFileMetaData table : tables) {
             File file = new File(database.toFile(), table.fileName());
-            if (file.length() < table.size()) {
+            if (mustBeWhole ? file.length() < table.size() : !file.exists()) {
                 throw TableFile.corruption(file + " is missing, or shorter than its " + table.size() + " bytes");
             }
         }

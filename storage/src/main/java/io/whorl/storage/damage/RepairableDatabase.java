@@ -30,6 +30,9 @@ public interface RepairableDatabase extends AutoCloseable {
     /** Returns the table files of a space. */
     List<LiveFileMetaData> tables(Space space) throws RocksDBException;
 
+    /** Returns the names of the table files for which the database was not opened in the {@link OpenMode#NORMAL} mode. */
+    List<String> unopenableTables();
+
     /** Returns the table file with this name, unless it is obsolete. */
     default Optional<LiveFileMetaData> table(String name) {
         return db().getLiveFilesMetaData().stream()

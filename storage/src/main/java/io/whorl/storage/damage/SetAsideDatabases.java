@@ -7,7 +7,6 @@ import io.whorl.storage.directory.SealedFile;
 import io.whorl.storage.directory.SyncedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
@@ -19,7 +18,7 @@ import java.util.stream.Stream;
 
 /**
  * The damaged databases that a node has set aside in order to continue with a new one. Each is a data directory
- * named {@code damaged-<number>} within the node's own.
+ * named {@code damaged-<number>} within the node's own, or {@linkplain DataDirectory#besideDatabase beside} a linked database.
  * The intact database of a membership that has ended is in {@code former-<number>}.
  *
  * <p>Every change here takes effect with one rename of a {@code rocks} directory, so a crash leaves no database in part.
@@ -77,6 +76,11 @@ public final class SetAsideDatabases {
             moveAside(prefix);
             Files.deleteIfExists(data.durableMarker());
             SyncedFiles.syncDirectory(data.path());
+            if (Files.isSymbolicLink(data.database())) {
+                // RocksDB does not create the target of a link.
+                SyncedFiles.syncDirectory(
+                        Files.createDirectory(data.realDatabase()).getParent());
+            }
         }
     }
 
@@ -84,36 +88,47 @@ public final class SetAsideDatabases {
     public Path replaceWithCopy() throws IOException {
         try {
             Path aside = moveAside(PREFIX);
-            move(data.repairCopy(), data.database());
+            move(data.repairCopy(), data.realDatabase());
             SealedFile.write(aside.resolve(SUPERSEDED), new ByteWriter());
             return aside;
         } catch (IOException e) {
             if (isMoveInterrupted()) {
-                move(latest().orElseThrow(), data.database());
+                move(latest().orElseThrow(), data.realDatabase());
             }
             throw e;
         }
     }
 
-    /** Throws if the node's database cannot be set aside because it is a link or a mount point. */
-    public void requireMovable() throws IOException {
-        if (!Files.isDirectory(data.database(), LinkOption.NOFOLLOW_LINKS) || isOnAnotherDevice()) {
-            throw new IOException(
-                    data.database() + " is a link or a mount point, and cannot be set aside. Stop the node,"
-                            + " make it a plain directory, and link or mount the whole data directory instead");
+    /** Returns why the node's database cannot be set aside, with advice. */
+    public Optional<String> moveObstacle() throws IOException {
+        Path real = data.realDatabase();
+        if (Files.isDirectory(real) && !isMountPoint(real) && Files.isWritable(real.getParent())) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                real + " cannot be set aside, because it is a mount point or cannot be renamed. Stop the node,"
+                        + " make it a plain directory, and link or mount the whole data directory instead");
+    }
+
+    void requireMovable() throws IOException {
+        Optional<String> obstacle = moveObstacle();
+        if (obstacle.isPresent()) {
+            throw new IOException(obstacle.get());
         }
     }
 
-    private boolean isOnAnotherDevice() throws IOException {
-        return data.path().getFileSystem().supportedFileAttributeViews().contains("unix")
-                && !Files.getAttribute(data.path(), "unix:dev").equals(Files.getAttribute(data.database(), "unix:dev"));
+    private static boolean isMountPoint(Path directory) throws IOException {
+        Path parent = directory.getParent();
+        return parent == null
+                || (directory.getFileSystem().supportedFileAttributeViews().contains("unix")
+                        && !Files.getAttribute(parent, "unix:dev").equals(Files.getAttribute(directory, "unix:dev")));
     }
 
     private Path moveAside(String prefix) throws IOException {
         requireMovable();
         DataDirectory aside = createDirectory(prefix);
         copyMarkers(data, aside);
-        move(data.database(), aside.database());
+        move(data.realDatabase(), aside.database());
         return aside.database();
     }
 
@@ -123,8 +138,8 @@ public final class SetAsideDatabases {
                         .max()
                         .orElse(0)
                 + 1;
-        Path created = Files.createDirectory(data.path().resolve(prefix + number));
-        SyncedFiles.syncDirectory(data.path());
+        Path created = Files.createDirectory(data.besideDatabase(prefix + number));
+        SyncedFiles.syncDirectory(created.getParent());
         return new DataDirectory(created);
     }
 
@@ -134,10 +149,10 @@ public final class SetAsideDatabases {
         try (lock) {
             DataDirectory aside = new DataDirectory(latest().orElseThrow().getParent());
             if (Files.exists(data.database())) {
-                move(data.database(), aside.path().resolve(DISCARDED));
+                move(data.realDatabase(), aside.path().resolve(DISCARDED));
             }
             copyMarkers(aside, data);
-            move(aside.database(), data.database());
+            move(aside.database(), data.realDatabase());
             while (Files.exists(aside.path().resolve(DISCARDED))) {
                 DataDirectory.deleteOneFile(aside.path().resolve(DISCARDED));
             }
@@ -179,18 +194,30 @@ public final class SetAsideDatabases {
 
     /** A directory without {@code FORMAT} may be anyone's, so nothing in it counts. */
     private List<DataDirectory> directories() {
-        String[] names = Files.exists(data.format()) ? data.path().toFile().list() : null;
-        return Stream.ofNullable(names)
-                .flatMap(Arrays::stream)
+        if (!Files.exists(data.format())) {
+            return List.of();
+        }
+        Stream<Path> inside = names(data.path()).filter(NAME.asMatchPredicate()).map(data.path()::resolve);
+        Stream<Path> beside = names(data.realDatabase().getParent())
+                .map(name -> name.substring(name.lastIndexOf('.') + 1))
                 .filter(NAME.asMatchPredicate())
-                .map(name -> new DataDirectory(data.path().resolve(name)))
+                .map(data::besideDatabase)
+                .filter(Files::exists);
+        return Stream.concat(inside, beside)
+                .distinct()
+                .map(DataDirectory::new)
                 .sorted(Comparator.comparingInt(SetAsideDatabases::numberOf))
                 .toList();
     }
 
+    private static Stream<String> names(Path directory) {
+        return Stream.ofNullable(directory == null ? null : directory.toFile().list())
+                .flatMap(Arrays::stream);
+    }
+
     private static int numberOf(DataDirectory aside) {
         String name = aside.path().getFileName().toString();
-        return Integer.parseInt(name.substring(name.indexOf('-') + 1));
+        return Integer.parseInt(name.substring(name.lastIndexOf('-') + 1));
     }
 
     private static void copyMarkers(DataDirectory from, DataDirectory to) throws IOException {

@@ -10,7 +10,7 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records in the {@link DamageMarker} any damage that a {@link DatabaseRepair} cannot remove, before a database is opened. */
+/** Examines the table files of a database before it is opened. */
 public final class StartupScrub {
     private static final Logger LOG = LoggerFactory.getLogger(StartupScrub.class);
 
@@ -19,6 +19,7 @@ public final class StartupScrub {
 
     private StartupScrub() {}
 
+    /** Records in the {@link DamageMarker} any damage that a {@link DatabaseRepair} cannot remove. */
     public static void run(RepairableDatabase rocks, List<LiveFileMetaData> tables) {
         DamageMarker marker = new DamageMarker(rocks.database());
         boolean keepsMarker = false;
@@ -37,6 +38,22 @@ public final class StartupScrub {
         if (!keepsMarker) {
             marker.delete();
         }
+    }
+
+    /**
+     * Returns the names of the files that have kept a database from opening in the {@link OpenMode#NORMAL} mode. Throws if there
+     * is none, because no repair would then bring the database back to that mode.
+     */
+    public static List<String> unopenableTables(RepairableDatabase rocks, List<LiveFileMetaData> tables)
+            throws RocksDBException {
+        List<String> names = tables.stream()
+                .filter(table -> TableDamage.failsToOpen(rocks.pathOf(table)))
+                .map(RocksNames::nameOf)
+                .toList();
+        if (names.isEmpty()) {
+            throw TableFile.corruption("the database does not open, although each of its table files does");
+        }
+        return names;
     }
 
     private static List<LiveFileMetaData> tablesToVerify(List<LiveFileMetaData> tables, DamageMarker marker) {

@@ -35,7 +35,7 @@ final class TableDamage {
                         .findAny());
     }
 
-    private static boolean failsToOpen(Path table) {
+    static boolean failsToOpen(Path table) {
         try {
             TableFile.verify(table, false);
             return false;
@@ -46,7 +46,13 @@ final class TableDamage {
 
     /** Returns false for the meta space and the journal, which hold votes, promises and other state of this node alone. */
     static boolean peersCanRestore(LiveFileMetaData table) {
-        return RocksNames.spaceOf(table).filter(space -> space != Space.META).isPresent();
+        return peersCanRestore(table.columnFamilyName());
+    }
+
+    static boolean peersCanRestore(byte[] familyName) {
+        return RocksNames.spaceOf(familyName)
+                .filter(space -> space != Space.META)
+                .isPresent();
     }
 
     /**

@@ -35,6 +35,10 @@ public final class DataDirectory {
     private static final String FORMAT_TEMP = "FORMAT.new";
     private static final Pattern FORMAT_LINE = Pattern.compile("whorl-storage-format (\\d{1,9})\\s*");
     private static final int MAX_FORMAT_BYTES = 256;
+    private static final String REPAIR_COPY = "REPAIR-COPY";
+
+    /** Ends a cycle of links. */
+    private static final int MAX_LINKS = 40;
 
     private final Path path;
     private final StorageErrorTranslator errors;
@@ -81,14 +85,36 @@ public final class DataDirectory {
         return path.resolve("rocks");
     }
 
+    /** Returns the {@link #database}, or its target if it is a link. The target need not exist. */
+    public Path realDatabase() {
+        Path real = database();
+        try {
+            for (int i = 0; i < MAX_LINKS && Files.isSymbolicLink(real); i++) {
+                real = real.resolveSibling(Files.readSymbolicLink(real));
+            }
+        } catch (IOException e) {
+            throw errors.translate("following the link " + real, e);
+        }
+        return real;
+    }
+
+    /**
+     * Returns a path to which the database can be renamed. That is an entry of this directory, or, for a link to
+     * {@code /disk/db}, {@code /disk/db.<name>}.
+     */
+    public Path besideDatabase(String name) {
+        Path real = realDatabase();
+        return real.resolveSibling(real.equals(database()) ? name : real.getFileName() + "." + name);
+    }
+
     /** Returns the directory in which a repair builds the next database. */
     public Path repairCopy() {
-        return path.resolve("REPAIR-COPY");
+        return besideDatabase(REPAIR_COPY);
     }
 
     /** Deletes what an interrupted repair has left. It takes space, and is never purged. */
     public void deleteRepairCopy() throws IOException {
-        Files.deleteIfExists(database().resolve(repairCopy().getFileName())); // An older version copies one table.
+        Files.deleteIfExists(database().resolve(REPAIR_COPY)); // An older version copies one table.
         while (Files.exists(repairCopy())) {
             deleteOneFile(repairCopy());
         }

@@ -89,7 +89,7 @@ public final class StorageErrorTranslator {
         }
         return new StorageException(
                 StorageErrorType.IO,
-                operation + " failed in " + directory + ": " + message
+                operation + " failed in " + directory + ": " + describe(cause)
                         + ". The outcome is unknown until the engine is reopened; check the disk and the system log"
                         + " first",
                 cause);
@@ -129,9 +129,20 @@ public final class StorageErrorTranslator {
     public StorageException translateSync(String operation, Exception cause) {
         return new StorageException(
                 StorageErrorType.IO,
-                operation + " failed in " + directory + ": " + cause.getMessage()
+                operation + " failed in " + directory + ": " + describe(cause)
                         + ". Unsynced writes may be lost; check the disk and the system log first",
                 cause);
+    }
+
+    /** Returns true if RocksDB reports only that an earlier write to the same file has failed. That text is not localized. */
+    public static boolean refersToPreviousError(Exception error) {
+        return String.valueOf(error.getMessage()).contains("has previous error");
+    }
+
+    private static String describe(Exception error) {
+        return refersToPreviousError(error)
+                ? error.getMessage() + " (an earlier write has failed, possibly for lack of space)"
+                : error.getMessage();
     }
 
     /**

@@ -75,12 +75,16 @@ public final class SelfReplacement {
         }
         StorageEngine engine;
         try {
-            engine = openEngine();
+            engine = ReplacementMarker.NOT_ADMITTED.isIn(database) ? openDamagedEngine() : openEngine();
         } catch (StorageException e) {
             if (e.kind() != StorageErrorType.CORRUPTION) {
                 throw e;
             }
-            return replace(ownNote(address).orElseThrow(() -> e), e);
+            Optional<RejoinNote> note = ownNote(address);
+            if (note.isPresent()) {
+                return replace(note.get(), e);
+            }
+            engine = openDamagedEngine();
         }
         try {
             return keepOrReplace(engine, address);
@@ -206,6 +210,11 @@ public final class SelfReplacement {
 
     private StorageEngine openEngine() {
         return config.get(HostOptions.MEMORY).storage(directory);
+    }
+
+    /** A database that the cluster cannot replace may have the only copy of what is still readable. */
+    private StorageEngine openDamagedEngine() {
+        return config.get(HostOptions.MEMORY).damagedStorage(directory);
     }
 
     /** Returns the protocol's options, with which a replacement can only join its former cluster. */
