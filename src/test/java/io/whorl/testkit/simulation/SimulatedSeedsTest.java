@@ -22,7 +22,7 @@ class SimulatedSeedsTest {
     private static final String SEEDS_PROPERTY = "whorl.test.simulatedSeeds";
 
     /** These scenarios depend most on timing, and their turn among all scenarios comes too rarely. */
-    private static final List<String> FREQUENT_SCENARIOS = List.of("order", "sick", "contention");
+    private static final List<String> FREQUENT_SCENARIOS = List.of("order", "sick", "contention", "deployment");
 
     /** Each frequent scenario gets one further run for this many seeds. */
     private static final int SEEDS_PER_EXTRA_RUN = 10;

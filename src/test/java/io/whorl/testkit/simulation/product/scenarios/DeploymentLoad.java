@@ -20,6 +20,11 @@ import java.util.function.Predicate;
 
 /** Puts, updates, a lock and transactions on every instance and on a client, while a {@link DeploymentScenario} replaces the instances. */
 final class DeploymentLoad {
+    /** The size of the data that is stored at the beginning. The calls add little to it. */
+    static final int INITIAL_BYTES = 512 << 10;
+
+    static final int LARGE_VALUE_BYTES = 8 << 10;
+
     private static final Duration MEAN_PAUSE = Duration.ofMillis(800);
 
     private final World world;
@@ -41,7 +46,10 @@ final class DeploymentLoad {
         this.transactions = new WriteLedger(world, "transactions");
         this.appends = new WriteLedger(world, "appends");
         this.random = world.random("load");
-        put(whorl);
+        String large = "x".repeat(LARGE_VALUE_BYTES);
+        for (int i = 0; i < INITIAL_BYTES / LARGE_VALUE_BYTES; i++) {
+            write(puts, key -> bucket(whorl, "puts").put(key, large));
+        }
         update(whorl);
         transact(whorl);
         lock(whorl);

@@ -1,35 +1,51 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
+import io.whorl.api.WhorlException;
+import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.Ring;
+import io.whorl.internal.HostOptions;
 import io.whorl.internal.node.EmbeddedNode;
-import io.whorl.internal.platform.Platform;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.FaultClass;
 import io.whorl.testkit.simulation.product.Machine;
 import io.whorl.testkit.simulation.product.Scenario;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
-import io.whorl.testkit.simulation.threads.SimulatedPlatform;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A platform replaces, scales and kills the instances of an application, without an operator. No acknowledged write may be lost,
  * and in the end the running instances must be exactly the members. In a run without faults, an orderly step fails no call.
  *
- * <p>A crash takes a disk with it, and the cluster survives only one such loss at a time. A run therefore has either crashes or
- * the faults that can get a running member removed. Faults of messages and slow disks occur in both.
+ * <p>The platform takes its next step as soon as its instances are ready, however many deleted ones are still handing over. In most
+ * runs, a handover takes longer than {@code leaveTimeout}.
+ *
+ * <p>A crash takes a disk with it, and the cluster survives only one such loss at a time. A step with a crash therefore begins in a
+ * stable cluster, and a run has either crashes or the faults that can get a running member removed. Faults of messages and slow
+ * disks occur in both.
  */
 public final class DeploymentScenario implements Scenario {
+    private static final Logger LOG = LoggerFactory.getLogger(DeploymentScenario.class);
+
     private static final int STEPS = 2;
-    private static final int MAX_PARTITIONS = 4;
+    private static final int REPLICAS = 3;
+    private static final int NEXT_VERSION = DeploymentController.INITIAL_VERSION + 1;
+    private static final int PARTITIONS = 4;
     private static final Duration FAULT_PHASE = Duration.ofSeconds(40);
+    private static final Duration CONNECT_TIME = Duration.ofMillis(200);
     private static final Duration AMPLE_TIME = Duration.ofMinutes(5);
     private static final Set<FaultClass> MILD_FAULTS =
             EnumSet.of(FaultClass.REPEAT, FaultClass.REORDER, FaultClass.DELAY, FaultClass.SLOW_DISK, FaultClass.CLOCK);
@@ -51,24 +67,69 @@ public final class DeploymentScenario implements Scenario {
         NEW_FIRST,
         OLD_FIRST,
         TWO_AT_ONCE,
+        SCALE_DOWN,
+        SCALE_DOWN_ONE_BY_ONE,
+        ROLLOUT_WITH_DEFAULT_STRATEGY,
+        EVICTION_DURING_ROLLOUT,
+        SECOND_ROLLOUT,
+        UNDO,
+        DELETE_ALL,
         DOWN_TO_ONE_AND_UP,
         TIME_RUNS_OUT,
         KILL_AND_REPLACE,
         KILL_AND_WAIT,
         KILL_WHILE_LEAVING,
         KILL_WHILE_JOINING,
+        SECOND_ROLLOUT_KILLS_JOINER,
         CUT_OFF,
+        RESTART_WHILE_JOINING,
         CLOSE_ALL_AND_RESTART;
 
         boolean isOrderly() {
             return compareTo(TIME_RUNS_OUT) <= 0;
         }
+
+        boolean scalesDown() {
+            return this == SCALE_DOWN || this == SCALE_DOWN_ONE_BY_ONE;
+        }
+    }
+
+    /**
+     * The application and its platform.
+     *
+     * @param size the initial number of instances
+     * @param transferTime the time in which {@code moveBandwidth} lets one copy of all data through
+     * @param preStop the time from a controller's deletion of an instance until its node is closed
+     */
+    record DeploymentSetup(
+            InstanceKind kind,
+            int size,
+            Duration leaveTimeout,
+            Duration transferTime,
+            int movesAtOnce,
+            Duration preStop,
+            boolean reusesAddresses) {
+
+        Config configure(Config config) {
+            return config.with(NodeOptions.ZONE, "")
+                    .with(NodeOptions.PARTITIONS, PARTITIONS)
+                    .with(NodeOptions.EPHEMERAL, kind != InstanceKind.PLAIN_IN_MEMORY)
+                    .with(NodeOptions.PERSISTENT, kind == InstanceKind.EPHEMERAL_ON_DISK)
+                    .with(NodeOptions.MOVES_AT_ONCE, movesAtOnce)
+                    .with(NodeOptions.REPAIR_BATCH_BYTES, DeploymentLoad.LARGE_VALUE_BYTES)
+                    .with(
+                            NodeOptions.REPAIR_BYTES_PER_SECOND,
+                            1_000L * DeploymentLoad.INITIAL_BYTES / transferTime.toMillis())
+                    .with(HostOptions.LEAVE_TIMEOUT, leaveTimeout);
+        }
     }
 
     private World world;
+    private DeploymentSetup setup;
     private SplitMixRandom random;
     private SimulatedCluster cluster;
     private Orchestrator platform;
+    private boolean hasFaults;
     private boolean haveFaultsEnded;
 
     @Override
@@ -90,35 +151,52 @@ public final class DeploymentScenario implements Scenario {
         // Without the option, only the next node that joins makes up for a closed one, so the order must stay the same.
         DeploymentStep first = kind == InstanceKind.PLAIN_IN_MEMORY ? last : DeploymentStep.NEW_FIRST;
         List<DeploymentStep> possible = List.copyOf(EnumSet.range(first, last));
-        deploy(
-                world,
-                kind,
-                plan.pick(List.of(3, 3, 4, 5)),
-                faults,
-                Stream.generate(() -> plan.pick(possible)).limit(STEPS).toList());
+        List<DeploymentStep> steps =
+                Stream.generate(() -> plan.pick(possible)).limit(STEPS).toList();
+        int size = plan.pick(steps.get(0).scalesDown() ? List.of(5, 6, 8) : List.of(3, 3, 4, 5));
+        deploy(world, drawSetup(plan, kind, size), faults, steps);
     }
 
-    void deploy(World world, InstanceKind kind, int size, Set<FaultClass> faults, List<DeploymentStep> steps)
+    /** A short {@code leaveTimeout} stands for much data, because each simulated second costs CPU time. */
+    private static DeploymentSetup drawSetup(SplitMixRandom plan, InstanceKind kind, int size) {
+        boolean hasMuchData = plan.chance(0.8);
+        Duration leaveTimeout = hasMuchData
+                ? Duration.ofMillis(plan.between(1_000, 3_000))
+                : Config.DEFAULTS.get(HostOptions.LEAVE_TIMEOUT);
+        return new DeploymentSetup(
+                kind,
+                size,
+                leaveTimeout,
+                hasMuchData ? leaveTimeout.multipliedBy(plan.between(2, 6)) : Duration.ofMillis(10),
+                plan.pick(List.of(1, 2, PARTITIONS)),
+                Duration.ofSeconds(plan.pick(List.of(0, 2, 5))),
+                plan.chance(0.5));
+    }
+
+    void deploy(World world, DeploymentSetup setup, Set<FaultClass> faults, List<DeploymentStep> steps)
             throws InterruptedException {
         this.world = world;
+        this.setup = setup;
+        this.hasFaults = !faults.isEmpty();
         this.random = world.random("steps");
+        LOG.info("Taking the steps {} with {}", steps, setup);
         cluster = world.cluster("simulated")
-                .nodes(size)
-                .options(config -> config.with(NodeOptions.ZONE, "")
-                        .with(NodeOptions.PARTITIONS, Math.min(MAX_PARTITIONS, config.get(NodeOptions.PARTITIONS)))
-                        .with(NodeOptions.EPHEMERAL, kind != InstanceKind.PLAIN_IN_MEMORY)
-                        .with(NodeOptions.PERSISTENT, kind == InstanceKind.EPHEMERAL_ON_DISK))
+                .nodes(setup.size())
+                .options(setup::configure)
                 .without(Stream.of(FaultClass.values())
                         .filter(fault -> !faults.contains(fault))
                         .toList())
                 .start();
         platform = new Orchestrator(world, cluster);
+        if (setup.reusesAddresses()) {
+            platform.reuseAddresses();
+        }
         DeploymentLoad load = startLoad();
         cluster.beginFaults();
         // Faults that follow each other closely may hold a deployment up for as long as they last.
         world.kernel().after(FAULT_PHASE.toNanos(), this::endFaults);
         for (DeploymentStep step : steps) {
-            if (faults.isEmpty() && step.isOrderly()) {
+            if (!hasFaults && step.isOrderly()) {
                 load.forbidFailures();
             } else {
                 load.permitFailures();
@@ -127,13 +205,13 @@ public final class DeploymentScenario implements Scenario {
             platform.awaitReady();
         }
         platform.awaitTerminated();
-        if (kind == InstanceKind.PLAIN_IN_MEMORY) {
+        if (setup.kind() == InstanceKind.PLAIN_IN_MEMORY) {
             // A closed member stays until the next node joins.
-            platform.start();
+            platform.schedule();
         }
-        load.stop();
         endFaults();
         platform.awaitStable();
+        load.stop();
         cluster.settle();
         load.checkFinal(cluster.anyNode());
     }
@@ -150,9 +228,15 @@ public final class DeploymentScenario implements Scenario {
         for (SimulatedHost host : cluster.registry().all()) {
             cluster.runOnEveryStart(host.index(), "load", () -> {
                 EmbeddedNode node = cluster.node(host.index());
-                SimulatedPlatform process = cluster.platform(host.index());
-                process.await(node.ready().toCompletableFuture(), Platform.FOREVER);
-                load.run(node, process, () -> platform.instances().contains(host));
+                BooleanSupplier isWanted = () -> platform.instances().contains(host);
+                try {
+                    node.awaitReady();
+                } catch (WhorlException e) {
+                    if (isWanted.getAsBoolean()) {
+                        throw e;
+                    }
+                }
+                load.run(node, cluster.platform(host.index()), isWanted);
             });
         }
         Machine machine = world.newMachine();
@@ -161,47 +245,152 @@ public final class DeploymentScenario implements Scenario {
     }
 
     private void take(DeploymentStep step) throws InterruptedException {
-        if (step.compareTo(DeploymentStep.TIME_RUNS_OUT) >= 0) {
+        if (!step.isOrderly()) {
             platform.awaitStable();
         }
         SimulatedHost oldest = platform.oldest();
         switch (step) {
             case NEW_FIRST -> overlap();
-            case OLD_FIRST -> replaceAfterClose(AMPLE_TIME);
+            case OLD_FIRST -> {
+                close(oldest);
+                replaceAfterClose();
+            }
             case TWO_AT_ONCE -> {
                 for (int i = 0; i < 2; i++) {
-                    platform.terminate(platform.oldest(), AMPLE_TIME);
-                    platform.start();
+                    close(platform.oldest());
+                    platform.schedule();
                 }
             }
+            case SCALE_DOWN -> scaleUp().scaleTo(REPLICAS).complete();
+            case SCALE_DOWN_ONE_BY_ONE -> scaleDownOneByOne();
+            case ROLLOUT_WITH_DEFAULT_STRATEGY ->
+                controller().useDefaultStrategy().rollOut(NEXT_VERSION).complete();
+            case EVICTION_DURING_ROLLOUT -> {
+                DeploymentController controller = beginRollout();
+                controller.evict(platform.oldest());
+                controller.complete();
+            }
+            case SECOND_ROLLOUT -> beginRollout().rollOut(NEXT_VERSION + 1).complete();
+            case UNDO ->
+                beginRollout().rollOut(DeploymentController.INITIAL_VERSION).complete();
+            case DELETE_ALL -> deleteAll();
             case DOWN_TO_ONE_AND_UP -> scaleDownAndUp();
-            case TIME_RUNS_OUT -> replaceAfterClose(moment());
+            case TIME_RUNS_OUT -> {
+                platform.terminate(oldest, moment());
+                replaceAfterClose();
+            }
             case KILL_AND_REPLACE -> killAndReplace(oldest);
             case KILL_AND_WAIT -> {
                 platform.kill(oldest);
                 platform.awaitStable();
-                platform.start();
+                platform.schedule();
             }
             case KILL_WHILE_LEAVING -> {
-                platform.terminate(oldest, AMPLE_TIME);
+                close(oldest);
                 killAndReplace(oldest);
             }
-            case KILL_WHILE_JOINING -> killAndReplace(platform.start());
+            case KILL_WHILE_JOINING -> killAndReplace(platform.schedule());
+            case SECOND_ROLLOUT_KILLS_JOINER -> killJoinerDuringHandover();
             case CUT_OFF -> cutOff(oldest);
+            case RESTART_WHILE_JOINING -> restartWhileJoining();
             case CLOSE_ALL_AND_RESTART -> closeAllAndRestart();
         }
     }
 
-    private void overlap() throws InterruptedException {
-        platform.start();
-        platform.awaitReady();
-        platform.terminate(platform.oldest(), AMPLE_TIME);
+    private void close(SimulatedHost host) {
+        platform.delete(host, Duration.ZERO);
     }
 
-    private void replaceAfterClose(Duration timeout) throws InterruptedException {
-        platform.terminate(platform.oldest(), timeout);
+    private DeploymentController controller() {
+        return new DeploymentController(platform, host -> platform.delete(host, setup.preStop()));
+    }
+
+    /** Makes sure that at least two instances can go. */
+    private DeploymentController scaleUp() throws InterruptedException {
+        DeploymentController controller = controller();
+        controller.scaleTo(Math.max(REPLICAS + 2, platform.instances().size())).complete();
+        return controller;
+    }
+
+    private void scaleDownOneByOne() throws InterruptedException {
+        DeploymentController controller = scaleUp();
+        for (int size = platform.instances().size() - 1; size >= REPLICAS; size--) {
+            controller.scaleTo(size).runUntil("the deleted instance has ended", () -> !platform.isTerminating());
+        }
+    }
+
+    /** Returns while the first old instance is within its {@code leaveTimeout}, and the second new one is joining. */
+    private DeploymentController beginRollout() throws InterruptedException {
+        List<SimulatedHost> old = platform.instances();
+        DeploymentController controller = controller().rollOut(NEXT_VERSION);
+        controller.runUntil(
+                "an old instance is deleted", () -> !platform.instances().containsAll(old));
+        long handover =
+                Math.min(setup.leaveTimeout().toNanos(), setup.transferTime().toNanos());
+        long end = world.now() + setup.preStop().toNanos() + random.between(0, handover / 2);
+        controller.runUntil("the old instance is handing over", () -> world.now() >= end);
+        return controller;
+    }
+
+    /**
+     * A second rollout deletes the instance that is joining, which ends at once if it registers its shutdown hook after
+     * {@code start()}. That is worst if it already shares a partition with the old instance that has just begun to close.
+     */
+    private void killJoinerDuringHandover() throws InterruptedException {
+        SimulatedHost joiner = platform.schedule();
+        world.await(joiner + " has a replica", () -> peerOf(joiner).isPresent());
+        close(peerOf(joiner).orElseThrow());
+        world.sleep(Duration.ofNanos(random.between(0, setup.leaveTimeout().toNanos() / 2)));
+        DeploymentController controller = controller();
+        platform.kill(joiner);
+        controller.rollOut(NEXT_VERSION).complete();
+    }
+
+    /** Returns an instance that has a replica of the same partition as the given one. */
+    private Optional<SimulatedHost> peerOf(SimulatedHost host) {
+        Ring ring = cluster.registry().newestState().orElseThrow().ring();
+        return IntStream.range(0, PARTITIONS)
+                .mapToObj(partition -> ring.primaries(partition, REPLICAS))
+                .filter(owners -> owners.contains(host.id()))
+                .flatMap(owners ->
+                        platform.instances().stream().filter(other -> other != host && owners.contains(other.id())))
+                .findFirst();
+    }
+
+    /** The old instances would close as a whole if they knew of no successor. Under faults, only an admission makes sure of that. */
+    private void deleteAll() throws InterruptedException {
+        List<SimulatedHost> old = platform.instances();
+        DeploymentController controller = controller().scaleTo(2 * old.size());
+        long connectedAt = world.now() + CONNECT_TIME.toNanos();
+        controller.runUntil(
+                "a successor is known", () -> hasFaults ? isSuccessorAdmitted(old) : world.now() >= connectedAt);
+        old.stream().filter(platform.instances()::contains).forEach(this::close);
+        controller.scaleTo(old.size()).complete();
+    }
+
+    private boolean isSuccessorAdmitted(List<SimulatedHost> old) {
+        return platform.instances().stream().anyMatch(host -> !old.contains(host) && host.isReady());
+    }
+
+    private void restartWhileJoining() throws InterruptedException {
+        SimulatedHost newcomer = platform.schedule();
+        world.sleep(moment());
+        newcomer.crash(false, random);
+        world.sleep(moment());
+        newcomer.startIfDown();
+        platform.awaitReady();
+        close(platform.oldest());
+    }
+
+    private void overlap() throws InterruptedException {
+        platform.schedule();
+        platform.awaitReady();
+        close(platform.oldest());
+    }
+
+    private void replaceAfterClose() throws InterruptedException {
         platform.awaitTerminated();
-        platform.start();
+        platform.schedule();
     }
 
     private void scaleDownAndUp() throws InterruptedException {
@@ -213,14 +402,12 @@ public final class DeploymentScenario implements Scenario {
                 .filter(host -> !removed.contains(host.id()))
                 .findFirst()
                 .orElseThrow();
-        platform.instances().stream()
-                .filter(host -> host != kept)
-                .forEach(host -> platform.terminate(host, AMPLE_TIME));
+        platform.instances().stream().filter(host -> host != kept).forEach(this::close);
         platform.awaitTerminated();
         overlap();
         platform.awaitTerminated();
         for (int i = 1; i < size; i++) {
-            platform.start();
+            platform.schedule();
         }
     }
 
@@ -228,7 +415,7 @@ public final class DeploymentScenario implements Scenario {
         world.sleep(moment());
         platform.kill(host);
         world.sleep(moment());
-        platform.start();
+        platform.schedule();
     }
 
     private void cutOff(SimulatedHost host) throws InterruptedException {

@@ -1,23 +1,45 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
 import io.whorl.testkit.simulation.product.VirtualTime;
+import io.whorl.testkit.simulation.product.scenarios.DeploymentScenario.DeploymentSetup;
 import io.whorl.testkit.simulation.product.scenarios.DeploymentScenario.DeploymentStep;
 import io.whorl.testkit.simulation.product.scenarios.DeploymentScenario.InstanceKind;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Takes each step of the scenario without faults, so that none depends on the luck of the seeds. */
-@Tag("slow")
-@Tag("background")
+/**
+ * Takes each step of the scenario without faults, so that none depends on the luck of the seeds. Each test has more data than moves
+ * within {@code leaveTimeout}, and fails if a write is lost or the deployment does not finish.
+ */
 class DeploymentScenarioTest {
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration TRANSFER_TIME = Duration.ofSeconds(8);
+    private static final Duration PRE_STOP = Duration.ofSeconds(2);
+
     @ParameterizedTest
     @EnumSource
     void three_ephemeral_instances_need_no_operator(DeploymentStep step) {
         deploy(InstanceKind.EPHEMERAL_ON_DISK, 3, step, 1);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EPHEMERAL_ON_DISK", "EPHEMERAL_IN_MEMORY"})
+    void eight_instances_shrink_to_three_in_one_step(InstanceKind kind) {
+        deploy(kind, 8, DeploymentStep.SCALE_DOWN, 1);
+    }
+
+    @Test
+    void six_instances_shrink_to_three_one_at_a_time() {
+        deploy(InstanceKind.EPHEMERAL_ON_DISK, 6, DeploymentStep.SCALE_DOWN_ONE_BY_ONE, 1);
+    }
+
+    @Test
+    void eight_instances_are_replaced_with_the_default_strategy_of_kubernetes() {
+        deploy(InstanceKind.EPHEMERAL_ON_DISK, 8, DeploymentStep.ROLLOUT_WITH_DEFAULT_STRATEGY, 1);
     }
 
     @Test
@@ -37,7 +59,8 @@ class DeploymentScenarioTest {
     }
 
     private static void deploy(InstanceKind kind, int size, DeploymentStep step, int times) {
-        VirtualTime.run(world ->
-                new DeploymentScenario().deploy(world, kind, size, Set.of(), Collections.nCopies(times, step)));
+        DeploymentSetup setup = new DeploymentSetup(kind, size, LEAVE_TIMEOUT, TRANSFER_TIME, 2, PRE_STOP, true);
+        VirtualTime.run(
+                world -> new DeploymentScenario().deploy(world, setup, Set.of(), Collections.nCopies(times, step)));
     }
 }

@@ -1,19 +1,27 @@
 package io.whorl.testkit.simulation.product.scenarios;
 
+import io.whorl.StopReason;
 import io.whorl.core.ring.state.RebalanceProgress;
+import io.whorl.internal.node.EmbeddedNode;
 import io.whorl.testkit.simulation.Checker;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.World;
+import io.whorl.testkit.simulation.threads.SimulatedPlatform;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import io.whorl.testkit.simulation.world.SplitMixRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /** Starts and stops instances as a container platform does. A new instance gets an empty disk, and the address that was free longest. */
 final class Orchestrator {
+    private static final Duration GRACE_PERIOD = Duration.ofMinutes(4);
+    private static final Duration WAIT_LIMIT = Duration.ofMinutes(5);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
     private final World world;
     private final SimulatedCluster cluster;
     private final SplitMixRandom random;
@@ -23,6 +31,7 @@ final class Orchestrator {
     private final List<SimulatedHost> instances;
 
     private final List<SimulatedHost> terminating = new ArrayList<>();
+    private boolean reusesAddresses;
 
     Orchestrator(World world, SimulatedCluster cluster) {
         this.world = world;
@@ -41,6 +50,21 @@ final class Orchestrator {
         return instances.get(0);
     }
 
+    /** From now on, a new instance gets the address that was freed last. */
+    void reuseAddresses() {
+        reusesAddresses = true;
+    }
+
+    boolean hasFreeAddress() {
+        return !free.isEmpty();
+    }
+
+    /** Like {@link #start}, but waits while other instances have all addresses. */
+    SimulatedHost schedule() throws InterruptedException {
+        await("an address is free", () -> {}, this::hasFreeAddress);
+        return start();
+    }
+
     SimulatedHost start() {
         SimulatedHost host = free.remove(0);
         // All addresses are contact points, in place of a DNS name.
@@ -53,19 +77,45 @@ final class Orchestrator {
 
     /** Closes an instance's node, and discards the instance when that call returns. */
     void terminate(SimulatedHost host, Duration timeout) {
-        close(host, timeout, () -> kill(host));
+        shutDown(host, () -> cluster.node(host.index()).close(timeout), () -> kill(host));
+    }
+
+    /**
+     * Takes an instance's traffic away, closes its node after a delay, and then discards the instance. The run fails if the
+     * handover fails or outlasts the grace period.
+     */
+    void delete(SimulatedHost host, Duration preStop) {
+        EmbeddedNode node = cluster.node(host.index());
+        SimulatedPlatform process = cluster.platform(host.index());
+        host.process()
+                .after(
+                        GRACE_PERIOD.toNanos(),
+                        () -> world.violations()
+                                .add(Checker.LATE_OUTCOME, host + " has outlasted its grace period: " + describe()));
+        World.Task hook = () -> {
+            process.sleep(preStop.toNanos());
+            node.close();
+            CompletableFuture<StopReason> stopped = node.stopped().toCompletableFuture();
+            process.join(stopped);
+            if (stopped.join().kind() == StopReason.Kind.FAILED) {
+                world.fail(
+                        Checker.NODE_STOPPED,
+                        host + " has failed: " + stopped.join().message() + "; " + describe());
+            }
+        };
+        shutDown(host, hook, () -> kill(host));
     }
 
     /** Like {@link #terminate}, but keeps the disk for {@link #restart}. */
     void suspend(SimulatedHost host, Duration timeout) {
-        close(host, timeout, () -> {
+        shutDown(host, () -> cluster.node(host.index()).close(timeout), () -> {
             host.crash(false, random);
             terminating.remove(host);
             host.takeOutOfService();
         });
     }
 
-    private void close(SimulatedHost host, Duration timeout, Runnable then) {
+    private void shutDown(SimulatedHost host, World.Task hook, Runnable then) {
         if (!host.isRunning()) {
             kill(host);
             return;
@@ -73,7 +123,7 @@ final class Orchestrator {
         instances.remove(host);
         terminating.add(host);
         world.spawn(cluster.platform(host.index()), "shutdown", () -> {
-            cluster.node(host.index()).close(timeout);
+            hook.run();
             host.process().after(0, then);
         });
     }
@@ -91,13 +141,22 @@ final class Orchestrator {
         }
         host.takeOutOfService();
         if (instances.remove(host) || terminating.remove(host)) {
-            free.add(host);
+            free.add(reusesAddresses ? 0 : free.size(), host);
         }
     }
 
+    boolean isReady(SimulatedHost host) {
+        CompletableFuture<?> ready = cluster.node(host.index()).ready().toCompletableFuture();
+        return ready.isDone() && !ready.isCompletedExceptionally();
+    }
+
     boolean isTerminating() {
-        terminating.stream().filter(host -> !host.isRunning()).toList().forEach(this::kill);
+        discardTerminated();
         return !terminating.isEmpty();
+    }
+
+    private void discardTerminated() {
+        terminating.stream().filter(host -> !host.isRunning()).toList().forEach(this::kill);
     }
 
     void awaitTerminated() throws InterruptedException {
@@ -108,17 +167,15 @@ final class Orchestrator {
     void awaitReady() throws InterruptedException {
         await(
                 "all instances are ready",
-                () -> instances.stream()
-                        .allMatch(host -> cluster.node(host.index())
-                                .ready()
-                                .toCompletableFuture()
-                                .isDone()));
+                this::replaceStopped,
+                () -> instances.stream().allMatch(this::isReady));
     }
 
     /** Waits until the instances are exactly the members, and no slot moves. */
     void awaitStable() throws InterruptedException {
         await(
                 "the cluster is stable",
+                this::replaceStopped,
                 () -> instances.stream()
                         .allMatch(host -> host.node()
                                 .state()
@@ -127,22 +184,29 @@ final class Orchestrator {
                                 .isPresent()));
     }
 
-    private void await(String description, BooleanSupplier condition) throws InterruptedException {
-        if (!world.holdsWithin(Duration.ofMinutes(5), () -> {
-            replaceStopped();
-            return condition.getAsBoolean();
-        })) {
-            world.fail(
-                    Checker.MOVES_LEFT,
-                    "waited in vain until " + description + ": "
-                            + instances.stream()
-                                    .map(SimulatedHost::describeWaiting)
-                                    .toList() + " in "
-                            + cluster.registry()
-                                    .newestState()
-                                    .map(state -> state.members() + " with the voters " + state.voters()
-                                            + " and the moves " + state.layout().moves()));
+    /** Repeats a controller's action until a condition holds, and fails the run if it never does. */
+    void await(String description, Runnable action, BooleanSupplier condition) throws InterruptedException {
+        long deadline = world.now() + WAIT_LIMIT.toNanos();
+        while (world.now() < deadline) {
+            discardTerminated();
+            action.run();
+            if (condition.getAsBoolean()) {
+                return;
+            }
+            world.sleep(POLL_INTERVAL);
         }
+        world.fail(Checker.MOVES_LEFT, "waited in vain until " + description + ": " + describe());
+    }
+
+    private String describe() {
+        return instances.stream()
+                        .map(host -> isReady(host) ? host.toString() : host.describeWaiting())
+                        .toList()
+                + " run and " + terminating + " terminate in "
+                + cluster.registry()
+                        .newestState()
+                        .map(state -> state.members() + " with the voters " + state.voters() + " and the moves "
+                                + state.layout().moves());
     }
 
     private void replaceStopped() {
