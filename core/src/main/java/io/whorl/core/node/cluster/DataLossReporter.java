@@ -24,9 +24,11 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.store.StoredSize;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,7 +40,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The cluster state shows a loss only until the slots have been rebuilt, which takes a moment if there is nothing to
  * copy. A node therefore answers every probe with the losses that it knows to be unaccepted. The receiver records those
- * that it has missed, and responds with those that it knows to be accepted.
+ * that it has missed, and responds with those that it knows to be accepted. A new member is sent all losses at once,
+ * because it may take over their partitions before its first probe.
  */
 public final class DataLossReporter {
     private static final Logger LOG = LoggerFactory.getLogger(DataLossReporter.class);
@@ -49,6 +52,10 @@ public final class DataLossReporter {
     private final PlantedBugs bugs;
     private final Outbox outbox;
     private final KeyCountEstimator keyCounts = new KeyCountEstimator();
+
+    /** The messages that have arrived before this node's first cluster state, by sender. */
+    private final Map<NodeId, KnownLosses> earlyMessages = new TreeMap<>();
+
     private volatile DataLossStore store;
 
     DataLossReporter(NodeContext context, Outbox outbox) {
@@ -248,6 +255,9 @@ public final class DataLossReporter {
      * @param before the state that this node knew; null if the newer state is its first
      */
     void onStateChanged(ClusterState before, ClusterState newer) {
+        earlyMessages.keySet().retainAll(newer.memberIds());
+        earlyMessages.forEach((from, message) -> merge(from, message, newer));
+        earlyMessages.clear();
         for (LastCopies.LostPartitions lost :
                 before == null ? LastCopies.in(newer) : LastCopies.between(before, newer)) {
             if (bugs.has(PlantedBug.LOSS_HIDDEN_BY_RETIRING)
@@ -267,6 +277,11 @@ public final class DataLossReporter {
             }
         }
         store.onStateChanged(newer);
+        for (NodeId member : newer.memberIds()) {
+            if (before != null && before.member(member).isEmpty()) {
+                send(member, store.known());
+            }
+        }
     }
 
     /** Records that no peer could restore some writes of a damaged replica of this node. */
@@ -290,8 +305,13 @@ public final class DataLossReporter {
     void onKnownLosses(NodeId from, KnownLosses message) {
         ClusterState state = context.newestState();
         if (state == null) {
-            return;
+            earlyMessages.put(from, message);
+        } else {
+            merge(from, message, state);
         }
+    }
+
+    private void merge(NodeId from, KnownLosses message, ClusterState state) {
         List<KnownLoss> corrections = new ArrayList<>();
         for (KnownLoss received : message.losses()) {
             state.bucket(received.bucket()).ifPresent(bucket -> {

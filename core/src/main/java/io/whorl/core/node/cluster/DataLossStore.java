@@ -87,6 +87,11 @@ final class DataLossStore {
         return lostReplicas.contains(id);
     }
 
+    /** Returns all recorded losses, accepted or not. */
+    List<KnownLoss> known() {
+        return List.copyOf(losses);
+    }
+
     /** Returns the losses of which some partitions have not been accepted. */
     List<KnownLoss> unaccepted() {
         return losses.stream().filter(loss -> !loss.unaccepted().isEmpty()).toList();

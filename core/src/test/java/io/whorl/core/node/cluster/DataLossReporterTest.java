@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.DataLoss;
 import io.whorl.api.NodeEvent;
+import io.whorl.core.message.DataMessage;
+import io.whorl.core.message.LivenessMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.testing.TestWorld;
@@ -31,6 +33,37 @@ class DataLossReporterTest {
         assertThat(joiner.events)
                 .filteredOn(NodeEvent.DataLost.class::isInstance)
                 .hasSize(1);
+    }
+
+    @Test
+    void a_new_member_knows_of_the_loss_without_a_probe_even_if_it_learns_late_of_its_admission() {
+        loseMember(nodes.get(4));
+        WorldNode joiner = world.node(5).contacts(witness);
+        world.loses = message -> message.from() == joiner && message.is(LivenessMessage.Ping.class);
+        world.holds = message -> message.to() == joiner
+                && !message.is(DataMessage.KnownLosses.class)
+                && message.from().node.state().orElseThrow().member(joiner.id()).isPresent();
+        joiner.start();
+        world.run(500);
+        world.holds = message -> false;
+        world.release();
+        world.until(() -> joiner.ready);
+        assertThat(losses(joiner)).hasSize(1).isEqualTo(losses(witness));
+    }
+
+    @Test
+    void a_new_member_knows_of_an_acceptance_that_another_member_has_missed() {
+        loseMember(nodes.get(4));
+        absent.kill();
+        accept();
+        WorldNode joiner = world.node(5).contacts(witness);
+        start(joiner);
+        world.loses = message ->
+                message.is(DataMessage.KnownLosses.class) && message.from() != joiner && message.to() != joiner;
+        start(absent);
+        world.run(10_000);
+        assertThat(losses(joiner)).isEmpty();
+        assertThat(losses(absent)).isEmpty();
     }
 
     @Test
