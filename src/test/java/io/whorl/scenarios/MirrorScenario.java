@@ -35,7 +35,6 @@ import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
@@ -106,7 +105,6 @@ public final class MirrorScenario implements Scenario {
     private LiveSpareCheck liveSpare;
     private MirrorMachines mirrors;
     private List<SimulatedDiskImage> olderDisks;
-    private long firstEpoch;
 
     /** When a disaster last made the mirrors discard their position. */
     private long positionLostAt;
@@ -164,7 +162,6 @@ public final class MirrorScenario implements Scenario {
         shop = new MirroredShop((random.chance(0.3) ? options.keepChanges(Duration.ofHours(1)) : options).build());
         shop.open(source.anyNode());
         olderDisks = sourceDisks();
-        firstEpoch = sourceState().epoch();
         shop.placeOrders(source.anyNode(), 5);
         String bucketId = source.anyNode().bucketIds().get(ORDERS);
         confirmedOrders = new ConfirmedOrdersCheck(world, shop, bucketId);
@@ -424,12 +421,10 @@ public final class MirrorScenario implements Scenario {
 
     /**
      * Returns true if a missed delete can look like a loss. That takes a retirement of actors, and either a mirror without a
-     * position, or a replica that is newer than the retirement or has forgotten it.
+     * position, or a replica that has forgotten the retirement.
      */
     private boolean mayBeUnverifiable() {
         ClusterState state = sourceState();
-        boolean hasMoved = IntStream.range(0, state.ring().partitions())
-                .anyMatch(partition -> state.layout().slotChangeEpoch(partition) > firstEpoch);
         RetiredIncarnations retired = state.retirement().retired();
         long retirements = LongStream.rangeClosed(1, retired.latestNumber())
                 .filter(retired::hasRetirement)
@@ -437,8 +432,7 @@ public final class MirrorScenario implements Scenario {
         return retirements > 0
                 && (retirements > REMEMBERED_RETIREMENTS
                         || !mirrors.isCurrentAsOf(positionLostAt)
-                        || mirrors.hadRivals()
-                        || hasMoved);
+                        || mirrors.hadRivals());
     }
 
     private ClusterState sourceState() {

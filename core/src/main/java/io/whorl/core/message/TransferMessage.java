@@ -3,6 +3,7 @@ package io.whorl.core.message;
 import io.whorl.core.message.value.Urgency;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.DotSetCodec;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -85,8 +86,11 @@ public sealed interface TransferMessage extends ReplicaMessage {
      * Requests the records of the next keys after {@code after}. A null {@code after} starts at the first key.
      *
      * @param seen the requester's seen-set, which allows a partial page; null unless a partial stream was offered
+     * @param logOf null to request records. Otherwise requests the dot log's entries for these dots or, if the set is empty,
+     *     the {@link ChangeHistory}. An older node sends records in any case
      */
-    record Stream(long request, ReplicaId replica, long fingerprint, byte[] after, int maxBytes, DotSet seen)
+    record Stream(
+            long request, ReplicaId replica, long fingerprint, byte[] after, int maxBytes, DotSet seen, DotSet logOf)
             implements TransferMessage, PeerRequest {
         @Override
         public Urgency urgency() {
@@ -95,7 +99,14 @@ public sealed interface TransferMessage extends ReplicaMessage {
 
         @Override
         public Stream mapDots(UnaryOperator<DotSet> mapper) {
-            return seen == null ? this : new Stream(request, replica, fingerprint, after, maxBytes, mapper.apply(seen));
+            return new Stream(
+                    request,
+                    replica,
+                    fingerprint,
+                    after,
+                    maxBytes,
+                    seen == null ? null : mapper.apply(seen),
+                    logOf == null ? null : mapper.apply(logOf));
         }
     }
 
@@ -108,6 +119,7 @@ public sealed interface TransferMessage extends ReplicaMessage {
      *     partial stream, the requester does not count
      * @param partial true if the page omits the keys whose writes the requester has all seen. A deleted key then has an
      *     entry with the empty record
+     * @param history null in a page of records. Otherwise the entries are those of the dot log, and have empty records
      */
     record StreamResponse(
             long request,
@@ -116,11 +128,12 @@ public sealed interface TransferMessage extends ReplicaMessage {
             List<KeyedRecord> entries,
             byte[] upTo,
             DotSet replicated,
-            boolean partial)
+            boolean partial,
+            ChangeHistory history)
             implements TransferMessage, PeerResponse {
         @Override
         public long bytes() {
-            return MessageSizes.MESSAGE + MessageSizes.of(entries);
+            return MessageSizes.MESSAGE + MessageSizes.of(entries) + (history == null ? 0 : history.bytes());
         }
 
         @Override
@@ -132,12 +145,33 @@ public sealed interface TransferMessage extends ReplicaMessage {
                     DotMapping.mapAll(entries, entry -> entry.mapDots(mapper)),
                     upTo,
                     mapper.apply(replicated),
-                    partial);
+                    partial,
+                    history == null ? null : history.mapDots(mapper));
         }
 
         @Override
         public NamedDots namedDots() {
             return NamedDots.toStore(NamedDots.of(entries, seen));
+        }
+    }
+
+    /**
+     * What a replica keeps for followers, apart from the entries of its dot log.
+     *
+     * @param retirements the dots of recently retired actors, as {@code RetirementHistory} encodes them
+     * @param logged the dots of the log; empty if the log is not kept for followers
+     * @param ages the ages of those dots, as {@code LogRetention} encodes them
+     */
+    record ChangeHistory(byte[] retirements, DotSet logged, byte[] ages) {
+        /** Marks a page of the log, which does not repeat the history. */
+        public static final ChangeHistory OMITTED = new ChangeHistory(new byte[0], DotSet.empty(), new byte[0]);
+
+        long bytes() {
+            return (long) retirements.length + DotSetCodec.size(logged) + ages.length;
+        }
+
+        ChangeHistory mapDots(UnaryOperator<DotSet> mapper) {
+            return new ChangeHistory(retirements, mapper.apply(logged), ages);
         }
     }
 }

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -38,6 +39,7 @@ public final class AntiEntropy {
     private final PlantedBugs bugs;
     private final LongSupplier requestIds;
     private final RepairSettings settings;
+    private final LongPredicate isFollowed;
     private final MaintenanceScheduler maintenance;
     private final RepairRoundSpacing spacing;
     private final PruningSchedule pruning;
@@ -55,8 +57,13 @@ public final class AntiEntropy {
 
     private RoundSweeps sweeps;
 
-    /** @param requestIds supplies increasing request ids */
-    public AntiEntropy(ReplicaContext shard, LongSupplier requestIds, RepairSettings settings) {
+    /**
+     * @param requestIds supplies increasing request ids
+     * @param isFollowed tests whether the bucket with a given number has had a follower recently
+     */
+    public AntiEntropy(
+            ReplicaContext shard, LongSupplier requestIds, RepairSettings settings, LongPredicate isFollowed) {
+        this.isFollowed = isFollowed;
         this.shard = shard;
         this.bugs = shard.bugs();
         this.requestIds = requestIds;
@@ -72,7 +79,7 @@ public final class AntiEntropy {
         this.pruning = new PruningSchedule(() -> shard.commits().served());
         this.missedDeletes = new MissedDeletes(
                 shard, requestIds, settings, throttle, () -> allExchanges().toList());
-        this.responder = new RepairResponder(shard, settings, throttle, this::exchanges);
+        this.responder = new RepairResponder(shard, settings, throttle, this::exchanges, this::keepsLog);
     }
 
     /** Must be called before the first replica is added. */
@@ -198,6 +205,31 @@ public final class AntiEntropy {
             exchange.marks().addPeerDots(seen, DotSet.empty());
             peerRepair(peer).pullNow(exchange);
         }
+    }
+
+    /**
+     * Returns true if a replica that has a peer's records has also received what that peer keeps for followers, or has no
+     * space for it. Otherwise starts the copy.
+     */
+    public boolean hasHistoryOf(ReplicaId id, NodeId peer) {
+        RepairExchange exchange = exchange(id, peer);
+        if (exchange == null || !shard.hasSpace()) {
+            return true;
+        }
+        DotSet seen = exchange.replica().seen();
+        boolean mayHaveHistory = seen.retiredThrough() > 0 || (!seen.isEmpty() && keepsLog(exchange.replica()));
+        if (mayHaveHistory && !exchange.history().hasBegun()) {
+            exchange.local().wake();
+            exchange.history().begin();
+            peerRepair(peer).pullNow(exchange);
+        }
+        return !exchange.wantsHistory();
+    }
+
+    /** A new replica learns of its followers only in its first round, which may come after its move. */
+    private boolean keepsLog(Replica replica) {
+        return PartialStreams.isFollowed(replica)
+                || isFollowed.test(replica.id().bucket());
     }
 
     /**

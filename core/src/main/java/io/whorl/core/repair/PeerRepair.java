@@ -463,6 +463,10 @@ final class PeerRepair {
     }
 
     void onResponse(RepairExchange exchange, TransferMessage.StreamResponse response) {
+        if (exchange.awaitsHistory()) {
+            onHistory(exchange, response);
+            return;
+        }
         if (!tryReceive(exchange, response.request(), response.entries())
                 || !exchange.receiver().isOpen()) {
             return;
@@ -473,6 +477,17 @@ final class PeerRepair {
             sendDueRequests();
         } else {
             abandonStream(exchange);
+            continueWith(exchange);
+        }
+    }
+
+    private void onHistory(RepairExchange exchange, TransferMessage.StreamResponse response) {
+        long bytes = RecordSizes.ofLog(response.entries());
+        if (tryComplete(exchange, response.request(), bytes)) {
+            long startedAt = shard.now();
+            window.onResponse(exchange, bytes, 0, startedAt); // the entries say nothing about the size of records
+            exchange.history().onResponse(response, startedAt);
+            throttle.recordStep(startedAt);
             continueWith(exchange);
         }
     }
@@ -515,6 +530,8 @@ final class PeerRepair {
             exchange.receiver().onThrottled(shard.now());
         } else if (exchange.receiver().isOpen()) {
             abandonStream(exchange);
+        } else if (rejection.reason() == RejectionReason.IN_DOUBT && exchange.wantsHistory()) {
+            exchange.history().end(); // A quarantine can last, and must not hold up a move that has all records.
         }
         if (!exchange.receiver().isOpen()) {
             permits.release(exchange.replica().id(), peer);

@@ -25,4 +25,13 @@ final class RecordSizes {
         }
         return bytes;
     }
+
+    /** Counts a key once for each of its dots, because each is an entry of the log. */
+    static long ofLog(List<ReplicaMessage.KeyedRecord> entries) {
+        long bytes = 0;
+        for (ReplicaMessage.KeyedRecord entry : entries) {
+            bytes += of(entry) * Math.max(1, entry.dots().size());
+        }
+        return bytes;
+    }
 }

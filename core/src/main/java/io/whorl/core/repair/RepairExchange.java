@@ -29,6 +29,7 @@ import java.util.List;
  * IDLE        no request is in flight; the first case that applies is started
  *     a stream is open ({@link StreamReceiver})                    → STREAMING
  *     dots are missing here, or catch-up must be verified          → PULLING
+ *     a history is being copied ({@link HistoryReceiver})          → HISTORY
  *     a record's context has dots that are in no seen-set          → PUSHING
  * PULLING     requests the entries of the peer's dot log that the local seen-set lacks
  *     records arrive                                               → IDLE; caught up if there are no more
@@ -36,6 +37,8 @@ import java.util.List;
  * STREAMING   requests the next page of the replica
  *     the page arrives                                             → IDLE, but silent until the page is merged;
  *                                                                    caught up after the last page
+ * HISTORY     requests the next part of what the peer keeps for followers
+ *     the part arrives                                             → IDLE
  * PUSHING     sends records that the peer would never pull
  *     the peer has merged them                                     → IDLE
  * in any phase
@@ -55,10 +58,14 @@ public final class RepairExchange {
     /** Stands for the number of records of a stream or a push, which is not known in advance. */
     private static final long MANY_RECORDS = 1 << 20;
 
+    /** An older peer answers a request for its history with the records after this key, of which there are hardly any. */
+    private static final byte[] HIGH_KEY = {-1, -1, -1, -1, -1, -1, -1, -1};
+
     private enum ExchangePhase {
         IDLE,
         PULLING,
         STREAMING,
+        HISTORY,
         PUSHING
     }
 
@@ -70,6 +77,7 @@ public final class RepairExchange {
     private final PlantedBugs bugs;
     private final Watermarks marks = new Watermarks();
     private final StreamReceiver receiver;
+    private final HistoryReceiver history;
     private final CatchUpTracker catchUp = new CatchUpTracker();
     private NearSourceWait nearSourceWait;
     private DotSet hashed = DotSet.empty();
@@ -111,6 +119,7 @@ public final class RepairExchange {
         this.throttle = throttle;
         this.bugs = bugs;
         this.receiver = new StreamReceiver(replica, peer, settings, bugs);
+        this.history = new HistoryReceiver(replica);
     }
 
     LocalReplica local() {
@@ -149,6 +158,19 @@ public final class RepairExchange {
 
     StreamReceiver receiver() {
         return receiver;
+    }
+
+    HistoryReceiver history() {
+        return history;
+    }
+
+    /** Returns true if the request in flight is one of the {@link HistoryReceiver}. */
+    boolean awaitsHistory() {
+        return phase == ExchangePhase.HISTORY;
+    }
+
+    boolean wantsHistory() {
+        return peerIsSource && history.isOpen();
     }
 
     /** Returns the fingerprint of the peer's known seen-set. */
@@ -332,6 +354,7 @@ public final class RepairExchange {
         return local.isRepairable()
                 && (isOpen()
                         || receiver.isOpen()
+                        || wantsHistory()
                         || catchUp.isVerifying()
                         || pushedUpTo < replica.store().lastOwnContext()
                         || replica.repair().hasUnfinishedStream()
@@ -373,7 +396,13 @@ public final class RepairExchange {
 
     /** Returns about how many records the next request would transfer if its size had no limit. */
     long expectedRecords() {
-        return peerIsSource && !receiver.isOpen() && mayPull() ? Math.min(MANY_RECORDS, dotsBehind()) : MANY_RECORDS;
+        if (!peerIsSource || receiver.isOpen()) {
+            return MANY_RECORDS;
+        }
+        if (mayPull()) {
+            return Math.min(MANY_RECORDS, dotsBehind());
+        }
+        return history.isOpen() ? Math.min(MANY_RECORDS, history.wanted().size()) : MANY_RECORDS;
     }
 
     long requestBytes() {
@@ -399,7 +428,9 @@ public final class RepairExchange {
 
     /** Returns true if a request should be sent. Always false while the replica is unreadable. */
     boolean isDue() {
-        return local.isRepairable() && !isOpen() && ((peerIsSource && (receiver.isOpen() || mayPull())) || mayPush());
+        return local.isRepairable()
+                && !isOpen()
+                && ((peerIsSource && (receiver.isOpen() || mayPull())) || wantsHistory() || mayPush());
     }
 
     private boolean mayPull() {
@@ -431,7 +462,21 @@ public final class RepairExchange {
         if (peerIsSource && receiver.isOpen()) {
             return stream(shard, id, maxBytes);
         }
-        return peerIsSource && mayPull() ? pull(shard, id, maxBytes) : push(shard, id, maxBytes);
+        if (peerIsSource && mayPull()) {
+            return pull(shard, id, maxBytes);
+        }
+        return wantsHistory() ? requestHistory(shard, id, maxBytes) : push(shard, id, maxBytes);
+    }
+
+    private boolean requestHistory(ReplicaContext shard, long id, int maxBytes) {
+        int bytes = Math.min(maxBytes, throttle.stepBytes());
+        requestBytes = bytes;
+        return send(
+                shard,
+                ExchangePhase.HISTORY,
+                id,
+                new TransferMessage.Stream(
+                        id, replica.id(), replica.fingerprint(), HIGH_KEY, bytes, null, history.wanted()));
     }
 
     private boolean pull(ReplicaContext shard, long id, int maxBytes) {
@@ -479,7 +524,8 @@ public final class RepairExchange {
                         replica.fingerprint(),
                         receiver.upTo(),
                         bytes,
-                        receiver.isPartial() ? replica.seen() : null));
+                        receiver.isPartial() ? replica.seen() : null,
+                        null));
     }
 
     /** Pushes records whose own context has dots that the peer might never pull. */
@@ -578,6 +624,9 @@ public final class RepairExchange {
             refresh();
         } else {
             markCaughtUp(shard);
+        }
+        if (replica.seen().retiredThrough() > 0 || PartialStreams.isFollowed(replica)) {
+            history.begin();
         }
         marks.addPeerDots(peerSeen, DotSet.empty());
         checkForMissing(true);

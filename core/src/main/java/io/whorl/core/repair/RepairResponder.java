@@ -5,6 +5,7 @@ import io.whorl.core.message.PeerRequest;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
+import io.whorl.core.message.TransferMessage.ChangeHistory;
 import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.repair.pacing.RepairRateLimiter;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Serves the repair requests of peers for this lane's replicas, and rejects those that exceed the rate limit. */
 final class RepairResponder {
@@ -35,18 +37,21 @@ final class RepairResponder {
     private final RepairThrottle throttle;
     private final PartialStreams partialStreams;
     private final Function<ReplicaId, Collection<RepairExchange>> exchanges;
+    private final Predicate<Replica> keepsLog;
 
     /** @param exchanges returns a replica's exchanges with its peers */
     RepairResponder(
             ReplicaContext shard,
             RepairSettings settings,
             RepairThrottle throttle,
-            Function<ReplicaId, Collection<RepairExchange>> exchanges) {
+            Function<ReplicaId, Collection<RepairExchange>> exchanges,
+            Predicate<Replica> keepsLog) {
         this.shard = shard;
         this.limiter = new RepairRateLimiter(settings.bytesPerSecond(), settings.batchBytes());
         this.throttle = throttle;
         this.partialStreams = new PartialStreams(settings, shard.bugs());
         this.exchanges = exchanges;
+        this.keepsLog = keepsLog;
     }
 
     /** Frees what abandoned streams have left. */
@@ -88,12 +93,27 @@ final class RepairResponder {
         }
         long startedAt = shard.now();
         int maxBytes = throttle.limitPage(clamp(stream.maxBytes()));
-        TransferMessage.StreamResponse response = stream.seen() == null
-                ? fullPage(replica, stream, maxBytes, replica.seen().minus(replica.owed()))
-                : partialPage(replica, stream, maxBytes, replicatedExcept(delivery.from(), replica));
+        TransferMessage.StreamResponse response;
+        if (stream.logOf() != null) {
+            response = historyPage(replica, stream, maxBytes);
+        } else if (stream.seen() == null) {
+            response = fullPage(replica, stream, maxBytes, replica.seen().minus(replica.owed()));
+        } else {
+            response = partialPage(replica, stream, maxBytes, replicatedExcept(delivery.from(), replica));
+        }
         limiter.spend(RecordSizes.of(response.entries()));
         shard.respond(delivery, response);
         throttle.recordStep(startedAt);
+    }
+
+    /** Returns the next response for a {@link HistoryReceiver}. */
+    private TransferMessage.StreamResponse historyPage(Replica replica, TransferMessage.Stream stream, int maxBytes) {
+        ChangeHistory history = stream.logOf().isEmpty()
+                ? replica.maintenance().changeHistory(keepsLog.test(replica), shard.now())
+                : ChangeHistory.OMITTED;
+        List<ReplicaMessage.KeyedRecord> entries = replica.repair().logEntries(stream.logOf(), maxBytes);
+        return new TransferMessage.StreamResponse(
+                stream.request(), replica.id(), DotSet.empty(), entries, null, DotSet.empty(), false, history);
     }
 
     private static TransferMessage.StreamResponse fullPage(
@@ -105,7 +125,7 @@ final class RepairResponder {
             entries.add(new ReplicaMessage.KeyedRecord(entry.key(), entry.record(), DotSet.empty()));
         }
         return new TransferMessage.StreamResponse(
-                stream.request(), replica.id(), replica.seen(), entries, page.upTo(), replicated, false);
+                stream.request(), replica.id(), replica.seen(), entries, page.upTo(), replicated, false, null);
     }
 
     /**
@@ -118,7 +138,14 @@ final class RepairResponder {
         TransferMessage.StreamResponse response = partialStreams
                 .page(replica, stream, MAX_RECORDS_PER_PAGE, maxBytes)
                 .map(page -> new TransferMessage.StreamResponse(
-                        stream.request(), replica.id(), replica.seen(), page.entries(), page.upTo(), replicated, true))
+                        stream.request(),
+                        replica.id(),
+                        replica.seen(),
+                        page.entries(),
+                        page.upTo(),
+                        replicated,
+                        true,
+                        null))
                 .orElseGet(() -> fullPage(replica, stream, isListing ? 1 : maxBytes, replicated));
         if (response.upTo() == null) {
             partialStreams.onLastPage(replica.id());

@@ -1,5 +1,6 @@
 package io.whorl.core.replica;
 
+import io.whorl.core.message.TransferMessage.ChangeHistory;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
@@ -172,6 +173,28 @@ public final class ReplicaMaintenance {
         if (healthTracker.isReadable() && !store.seen().isEmpty()) {
             retention.persist(now, clusterMillis);
         }
+    }
+
+    /**
+     * Returns what a new replica needs to serve this replica's followers.
+     *
+     * @param withLog whether the log is kept for followers
+     */
+    public ChangeHistory changeHistory(boolean withLog, long now) {
+        return steps.call(() -> new ChangeHistory(
+                store.retirement().history().encode(),
+                withLog ? store.log().dots() : DotSet.empty(),
+                retention.ages(now)));
+    }
+
+    /** Takes over the retirements of a peer's {@link #changeHistory}. */
+    public void adoptRetirements(byte[] retirements) {
+        steps.run(() -> store.retirement().adoptHistory(retirements));
+    }
+
+    /** Takes over the ages of a peer's {@link #changeHistory}. */
+    public void adoptLogAges(byte[] ages, long receivedAt) {
+        retention.adopt(ages, receivedAt);
     }
 
     /** Returns true if dots stay in the log for followers, as of the last round. */

@@ -1,5 +1,6 @@
 package io.whorl.core.replica;
 
+import io.whorl.core.message.ReplicaMessage.KeyedRecord;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.ReplicaStore;
@@ -51,6 +52,23 @@ public final class ReplicaRepair {
     /** Passes the first {@code maxDots} of the given logged dots to the action, each with its key. */
     public void forEachLoggedKey(DotSet dots, int maxDots, BiConsumer<Dot, byte[]> action) {
         steps.run(() -> store.log().forEachKey(dots, maxDots, action));
+    }
+
+    /** Returns about {@code maxBytes} bytes of the log's entries for the given dots, with empty records. */
+    public List<KeyedRecord> logEntries(DotSet dots, int maxBytes) {
+        return steps.call(() -> store.log().entries(dots, maxBytes));
+    }
+
+    /**
+     * Adds entries of a peer's log to the local one. An entry whose dot is not in the seen-set is ignored, because the dot would
+     * count as seen after a restart.
+     */
+    public void receiveLogEntries(List<KeyedRecord> entries) {
+        steps.run(() -> {
+            WriteBatch batch = new WriteBatch();
+            store.log().addSeen(entries, store.seen(), batch);
+            store.apply(batch, store.seen());
+        });
     }
 
     /** Returns the stripped record of a key, or the empty record if the key is absent. */

@@ -58,6 +58,17 @@ public final class ReplicaRetirement {
         return cachedHistory == null ? RetirementHistory.recover(id, storage) : cachedHistory;
     }
 
+    /** Stores a peer's history if it reaches further back. Actors are retired only if all replicas have the same dots of them. */
+    public void adoptHistory(byte[] encoded) {
+        RetirementHistory received = RetirementHistory.decode(encoded);
+        if (received.reachesFurtherThan(history(), store.seen())) {
+            WriteBatch batch = new WriteBatch();
+            received.write(id, batch);
+            store.apply(batch, store.seen());
+            cachedHistory = null;
+        }
+    }
+
     /** Discards the history in memory. The stored one stays. */
     void discardHistory() {
         cachedHistory = null;

@@ -490,7 +490,7 @@ public final class ReplicaStore {
     }
 
     /** Like {@link #commit(WriteBatch, DotSet, Collection)}, but adds no records to the batch. */
-    void apply(WriteBatch batch, DotSet after) {
+    public void apply(WriteBatch batch, DotSet after) {
         boolean first = !usedMarkStored && !after.isEmpty();
         if (first) {
             batch.put(Space.META, ReplicaKeys.used(id), StoredValueCodec.sealKey(new byte[0]));

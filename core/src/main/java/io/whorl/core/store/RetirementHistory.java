@@ -117,21 +117,36 @@ public final class RetirementHistory {
         return hidesContexts(DotSet.empty(), 0);
     }
 
+    /** Returns true if this history serves more followers of a replica with the given seen-set than the other one does. */
+    boolean reachesFurtherThan(RetirementHistory other, DotSet seen) {
+        return through == seen.retiredThrough() && (other.through != through || since < other.since);
+    }
+
     void write(ReplicaId replica, WriteBatch batch) {
+        batch.put(Space.META, ReplicaKeys.retirementHistory(replica), encode());
+    }
+
+    /** Returns the bytes that are stored, and sent to a new replica. */
+    public byte[] encode() {
         ByteWriter out =
                 ChecksumEnvelope.begin(StoredValueCodec.FORMAT, 0).varint(since).varint(through);
         for (Retirement retirement : retirements) {
             DotSetCodec.write(out.varint(retirement.number), retirement.dots);
             out.u8(retirement.contextCursor == 0 ? 0 : 1);
         }
-        batch.put(Space.META, ReplicaKeys.retirementHistory(replica), ChecksumEnvelope.finish(out));
+        return ChecksumEnvelope.finish(out);
     }
 
     static RetirementHistory recover(ReplicaId replica, StorageEngine storage) {
         byte[] stored = StorageFailure.getUnlessCorrupt(
                 () -> storage.get(Space.META, ReplicaKeys.retirementHistory(replica)), corruption -> null);
+        return stored == null ? NONE : decode(stored);
+    }
+
+    /** Returns {@link #NONE} if the bytes are unreadable. */
+    static RetirementHistory decode(byte[] encoded) {
         try {
-            return stored == null ? NONE : read(ChecksumEnvelope.reader(StoredValueCodec.FORMAT, stored));
+            return read(ChecksumEnvelope.reader(StoredValueCodec.FORMAT, encoded));
         } catch (MalformedBytesException e) {
             return NONE;
         }

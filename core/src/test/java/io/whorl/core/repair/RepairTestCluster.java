@@ -159,7 +159,8 @@ final class RepairTestCluster {
             repair = new AntiEntropy(
                     this,
                     () -> ++numbers,
-                    new RepairSettings(INTERVAL, batchBytes, () -> bytesPerSecond / rateDivisor, dotLogLimit));
+                    new RepairSettings(INTERVAL, batchBytes, () -> bytesPerSecond / rateDivisor, dotLogLimit),
+                    bucketNumber -> false);
             SweepScheduler.attach(this, repair, () -> false);
             replicas.clear();
             openReplicas(bucket, false);

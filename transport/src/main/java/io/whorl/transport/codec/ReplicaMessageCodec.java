@@ -12,6 +12,7 @@ import io.whorl.core.message.ScanMessage.CountQuery;
 import io.whorl.core.message.ScanMessage.CountReport;
 import io.whorl.core.message.ScanMessage.ScanKeys;
 import io.whorl.core.message.ScanMessage.ScanResponse;
+import io.whorl.core.message.TransferMessage.ChangeHistory;
 import io.whorl.core.message.TransferMessage.Pull;
 import io.whorl.core.message.TransferMessage.PullResponse;
 import io.whorl.core.message.TransferMessage.Stream;
@@ -161,6 +162,9 @@ final class ReplicaMessageCodec {
         if (m.seen() != null) {
             stream.setSeen(FieldCodec.dots(m.seen()));
         }
+        if (m.logOf() != null) {
+            stream.setLogOf(FieldCodec.dots(m.logOf()));
+        }
         return stream;
     }
 
@@ -224,6 +228,12 @@ final class ReplicaMessageCodec {
         }
         if (!m.replicated().isEmpty()) {
             response.setReplicated(FieldCodec.dots(m.replicated()));
+        }
+        if (m.history() != null) {
+            response.setHistory(Wire.ChangeHistory.newBuilder()
+                    .setRetirements(FieldCodec.bytes(m.history().retirements()))
+                    .setLogged(FieldCodec.dots(m.history().logged()))
+                    .setAges(FieldCodec.bytes(m.history().ages())));
         }
         return response;
     }
@@ -432,7 +442,8 @@ final class ReplicaMessageCodec {
                 m.getFingerprint(),
                 m.hasAfter() ? m.getAfter().toByteArray() : null,
                 FieldCodec.nonNegative(m.getMaxBytes(), "a limit in bytes"),
-                m.hasSeen() ? FieldCodec.dots(m.getSeen()) : null);
+                m.hasSeen() ? FieldCodec.dots(m.getSeen()) : null,
+                m.hasLogOf() ? FieldCodec.dots(m.getLogOf()) : null);
     }
 
     private static StreamResponse decode(Wire.StreamAnswer m) {
@@ -443,6 +454,14 @@ final class ReplicaMessageCodec {
                 FieldCodec.decodeEntries(m.getEntriesList()),
                 m.hasUpTo() ? m.getUpTo().toByteArray() : null,
                 m.hasReplicated() ? FieldCodec.dots(m.getReplicated()) : DotSet.empty(),
-                m.getPartial());
+                m.getPartial(),
+                m.hasHistory() ? decode(m.getHistory()) : null);
+    }
+
+    private static ChangeHistory decode(Wire.ChangeHistory m) {
+        return new ChangeHistory(
+                m.getRetirements().toByteArray(),
+                FieldCodec.dots(m.getLogged()),
+                m.getAges().toByteArray());
     }
 }

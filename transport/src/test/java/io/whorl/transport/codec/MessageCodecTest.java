@@ -285,7 +285,8 @@ class MessageCodecTest {
                 Collections.nCopies(MessageCodec.MAX_ENTRIES + 1, entry),
                 null,
                 entry.dots(),
-                false);
+                false,
+                null);
         assertThatThrownBy(() -> MessageCodec.encode(new Envelope(0, 0, tooMany)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("entries");

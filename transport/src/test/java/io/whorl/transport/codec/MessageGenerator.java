@@ -88,9 +88,22 @@ public final class MessageGenerator extends ValueGenerator {
             () -> new TransferMessage.PullResponse(
                     number(), replica(), dots(), dots(), entries(), flag(), flag(), flag()),
             () -> new TransferMessage.Stream(
-                    number(), replica(), number(), flag() ? null : bytes(), upTo(1 << 24), flag() ? null : dots()),
+                    number(),
+                    replica(),
+                    number(),
+                    flag() ? null : bytes(),
+                    upTo(1 << 24),
+                    flag() ? null : dots(),
+                    flag() ? null : dots()),
             () -> new TransferMessage.StreamResponse(
-                    number(), replica(), dots(), entries(), flag() ? null : bytes(), dots(), flag()),
+                    number(),
+                    replica(),
+                    dots(),
+                    entries(),
+                    flag() ? null : bytes(),
+                    dots(),
+                    flag(),
+                    flag() ? null : new TransferMessage.ChangeHistory(bytes(), dots(), bytes())),
             () -> new ScanMessage.ScanKeys(
                     number(),
                     replica(),

@@ -53,6 +53,9 @@ public final class FollowRouter {
     private final FollowService service;
     private final RemoteReplicas remote;
 
+    /** The connected peers that {@link #onMove} has notified. */
+    private final Set<NodeId> notifiedPeers = new TreeSet<>();
+
     /** @param isLost tests whether a replica's partition has a loss that no operator has accepted */
     public FollowRouter(ShardContext shard, FollowedBuckets followed, Predicate<ReplicaId> isLost) {
         this.shard = shard;
@@ -328,6 +331,21 @@ public final class FollowRouter {
     /** Called when a peer will not respond to anything that was sent to it so far. */
     public void onDisconnected(NodeId peer) {
         remote.onDisconnected(peer);
+        notifiedPeers.remove(peer);
+    }
+
+    /**
+     * Called for each message of a peer about a move. The peer may have started after the last notices, and would then prune the
+     * logs that it receives. It is notified only once, because a notice postpones those for the receiver's own followers.
+     */
+    public void onMove(NodeId peer, int partition) {
+        if (notifiedPeers.add(peer)) {
+            for (BucketDefinition bucket : shard.state().buckets()) {
+                if (followed.isFollowed(bucket.number(), shard.now())) {
+                    shard.send(peer, new FollowMessage.Followed(new ReplicaId(bucket.number(), partition)));
+                }
+            }
+        }
     }
 
     /** Called when an idle replica has been opened. */

@@ -201,7 +201,8 @@ public final class Shard {
                 options.get(NodeOptions.REPAIR_BATCH_BYTES),
                 () -> nodeContext.moveBandwidth() / lanes,
                 options.get(NodeOptions.DOT_LOG_LIMIT));
-        antiEntropy = new AntiEntropy(context, requestIds, repair);
+        antiEntropy = new AntiEntropy(
+                context, requestIds, repair, bucket -> followedBuckets.isFollowed(bucket, context.now()));
         SweepScheduler sweeps =
                 SweepScheduler.attach(context, antiEntropy, nodeContext.diskSpace()::isMemoryNearlyFull);
         recovery = new ReplicaRecovery(context, antiEntropy, storage, cluster::reportLoss);
@@ -322,6 +323,7 @@ public final class Shard {
         } else if (understood) {
             repairScheduler.onActivity();
             if (message instanceof MoveMessage move) {
+                followers.onMove(delivery.from(), move.partition());
                 commitThen(
                         () -> transfers.onMessage(delivery.from(), delivery.incarnation(), retirement.resolved(move)));
             } else {

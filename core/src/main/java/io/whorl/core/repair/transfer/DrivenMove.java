@@ -44,7 +44,8 @@ import java.util.function.ToIntFunction;
  * <p>A move that changes the replicas of a zone also needs the conditions of {@link ZoneHandover}.
  *
  * <p>"All data" means the seen-set that a source reported when it was queried. Once that is durable here, so is every
- * write acknowledged earlier, because the source rejects requests from older epochs.
+ * write acknowledged earlier, because the source rejects requests from older epochs. A new owner also waits for what
+ * its sources keep for followers, before any replica stops serving reads.
  */
 final class DrivenMove {
     private final ReplicaContext shard;
@@ -157,7 +158,7 @@ final class DrivenMove {
         boolean responded = true;
         for (BucketDefinition bucket : buckets) {
             responded &= queries.seen(outgoing, bucket.number()).isPresent();
-            satisfied &= hasAllDataOf(bucket, outgoing);
+            satisfied &= hasAllDataOf(bucket, outgoing) && (stopped || hasHistoryOf(bucket, outgoing));
             satisfied &= hasWritesOfOwnZone(bucket);
             satisfied &= isKeptInZoneOf(outgoing, bucket);
         }
@@ -223,11 +224,14 @@ final class DrivenMove {
         for (BucketDefinition bucket : buckets) {
             ReplicaSlots slots = slots(bucket);
             List<NodeId> missing = new ArrayList<>(sources(slots));
+            boolean hasHistory = true;
             for (NodeId source : sources(slots)) {
                 if (queries.seen(source, bucket.number()).isEmpty()) {
                     queries.query(source, false);
                 } else if (hasAllDataOf(bucket, source)) {
                     missing.remove(source);
+                    // One source at a time, so that the later ones send only what is still missing.
+                    hasHistory = hasHistory && (!shard.isReachable(source) || hasHistoryOf(bucket, source));
                 }
             }
             int completeSources = sources(slots).size() - missing.size();
@@ -238,6 +242,7 @@ final class DrivenMove {
             satisfied &= completeSources >= needed
                     || (zones.mayRebuildWithout(bucket, missing)
                             && (completeSources >= slots.sourcesForCatchUp(shard.self()) || catchesUpLater(bucket)));
+            satisfied &= hasHistory;
             satisfied &= hasWritesOfOwnZone(bucket);
         }
         return satisfied;
@@ -364,6 +369,10 @@ final class DrivenMove {
             return false;
         }
         return true;
+    }
+
+    private boolean hasHistoryOf(BucketDefinition bucket, NodeId source) {
+        return services.antiEntropy().hasHistoryOf(new ReplicaId(bucket.number(), move.partition()), source);
     }
 
     private void sync() {

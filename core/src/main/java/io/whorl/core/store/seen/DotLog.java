@@ -1,5 +1,6 @@
 package io.whorl.core.store.seen;
 
+import io.whorl.core.message.ReplicaMessage.KeyedRecord;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
@@ -151,6 +152,21 @@ public final class DotLog {
         batch.add(new DotLogEntry(replica, dot, key));
     }
 
+    /** Adds a peer's entries, as far as their dots are in the seen-set and not yet in the log. */
+    public void addSeen(List<KeyedRecord> entries, DotSet seen, WriteBatch batch) {
+        DotSet before = dots();
+        DotSetBuilder after = DotSet.builder().join(before);
+        for (KeyedRecord entry : entries) {
+            for (Dot dot : entry.dots().dots()) {
+                if (seen.contains(dot) && !before.contains(dot)) {
+                    after.add(dot);
+                    batch.add(new DotLogEntry(replica, dot, entry.key()));
+                }
+            }
+        }
+        logged.set(after.build());
+    }
+
     /** Called when all batches that changed the log are stored. */
     public void committed() {
         stored.copyFrom(logged);
@@ -257,6 +273,13 @@ public final class DotLog {
         }
         boolean more = collector.hasOmitted() || missing.size() > MAX_DOTS_PER_RESPONSE;
         return new MissingRecords(collector.entries(), false, more);
+    }
+
+    /** Returns about {@code maxBytes} bytes of the entries for those of the given dots that are logged, with empty records. */
+    public List<KeyedRecord> entries(DotSet wanted, int maxBytes) {
+        int maxDots = Math.max(1, maxBytes / ReplicaKeys.DOT_BYTES);
+        DotSet page = first(dots().intersect(wanted), maxDots);
+        return missing(page, DotSet.empty(), maxBytes, key -> Record.empty()).entries();
     }
 
     /** Passes the first {@code maxDots} of the given dots to the action, each with its key. */

@@ -105,27 +105,50 @@ public final class LogRetention {
         }
         if (hasUnstoredSnapshot && now - nextStoreAt >= 0) {
             nextStoreAt = now + MIN_STORE_INTERVAL_NANOS;
-            ByteWriter out = ChecksumEnvelope.begin(StoredValueCodec.FORMAT, 0);
-            DotSetCodec.write(out, dated);
-            for (LogSnapshot snapshot : snapshots) {
-                out.i64(clusterMillis - TimeUnit.NANOSECONDS.toMillis(now - snapshot.takenAt))
-                        .varint(snapshot.retirement);
-                DotSetCodec.write(out, snapshot.dots);
-            }
-            WriteBatch batch = new WriteBatch().put(Space.META, ReplicaKeys.logAges(id), ChecksumEnvelope.finish(out));
+            WriteBatch batch = new WriteBatch().put(Space.META, ReplicaKeys.logAges(id), encode(now, clusterMillis));
             hasUnstoredSnapshot = !StorageFailure.runUnlessFull(() -> storage.apply(batch));
         }
     }
 
-    /** If the snapshots are unreadable, the period begins again. */
+    /** Returns the snapshots for a peer. Their times are relative to now, because a new node may not know the cluster's time. */
+    public byte[] ages(long now) {
+        return encode(now, 0);
+    }
+
+    /**
+     * Replaces the snapshots with a peer's {@link #ages}, so that a move does not begin the period again. Dots that the peer
+     * has not dated count as new.
+     */
+    public void adopt(byte[] ages, long receivedAt) {
+        decode(ages, receivedAt, 0);
+        isLoaded = true;
+        hasUnstoredSnapshot = true;
+        nextStoreAt = receivedAt;
+    }
+
+    private byte[] encode(long now, long clusterMillis) {
+        ByteWriter out = ChecksumEnvelope.begin(StoredValueCodec.FORMAT, 0);
+        DotSetCodec.write(out, dated);
+        for (LogSnapshot snapshot : snapshots) {
+            out.i64(clusterMillis - TimeUnit.NANOSECONDS.toMillis(now - snapshot.takenAt))
+                    .varint(snapshot.retirement);
+            DotSetCodec.write(out, snapshot.dots);
+        }
+        return ChecksumEnvelope.finish(out);
+    }
+
     private void load(long now, long clusterMillis) {
         byte[] stored = StorageFailure.getUnlessCorrupt(
                 () -> storage.get(Space.META, ReplicaKeys.logAges(id)), corruption -> null);
-        if (stored == null) {
-            return;
+        if (stored != null) {
+            decode(stored, now, clusterMillis);
         }
+    }
+
+    /** If the snapshots are unreadable, the period begins again. */
+    private void decode(byte[] encoded, long now, long clusterMillis) {
         try {
-            ByteReader in = ChecksumEnvelope.reader(StoredValueCodec.FORMAT, stored);
+            ByteReader in = ChecksumEnvelope.reader(StoredValueCodec.FORMAT, encoded);
             DotSet storedDots = DotSetCodec.read(in);
             List<LogSnapshot> loaded = new ArrayList<>();
             while (in.remaining() > 0) {

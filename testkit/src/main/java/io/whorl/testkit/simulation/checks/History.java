@@ -324,7 +324,7 @@ public final class History implements HostObserver {
         boolean isOwnDot = dot.actor().incarnation() == host.incarnation()
                 && dot.actor().role() == ActorRole.REPLICA
                 && (keyed == null || !replica.isFromEarlierGeneration(host.index(), dot));
-        if (isOwnDot) {
+        if (isOwnDot && !isCopiedEntry(host, replica, dot, batch)) {
             replica.onIssued(host.index(), dot);
             byte[] before = host.disk().originalRecord(StoredLayout.recordKey(replica.id, key));
             Record completed = new StoredRanges(host.disk(), replica).complete(key, StoredLayout.record(before));
@@ -344,6 +344,13 @@ public final class History implements HostObserver {
             keyed.event().markHeld(host.index(), host.disk().applied() + 1);
         }
         replica.setSeenBy(host.index(), replica.seenBy(host.index()).add(dot));
+    }
+
+    /** Returns true if a batch that writes only to the log adds a dot that the replica has seen, as the copy of a peer's log does. */
+    private static boolean isCopiedEntry(SimulatedHost host, ReplicaHistory replica, Dot dot, WriteBatch batch) {
+        return replica.seenBy(host.index()).contains(dot)
+                && batch.changes().stream()
+                        .allMatch(change -> change instanceof WriteBatch.PutEntry put && put.space() == Space.DOTS);
     }
 
     /** Returns true if the current kernel event was caused by a write of this key that has not been executed yet. */

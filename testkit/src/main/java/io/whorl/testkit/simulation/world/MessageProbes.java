@@ -43,9 +43,11 @@ final class MessageProbes {
 
     /** Called when a message is sent over the sender's current connection. */
     void onSend(SimulatedTransport from, SimulatedConnection to, Message message) {
-        if (message instanceof TransferMessage.Stream stream) {
+        if (message instanceof TransferMessage.Stream stream && stream.logOf() == null) {
             onStreamRequest(from, to, stream);
-        } else if (message instanceof TransferMessage.StreamResponse response && response.upTo() == null) {
+        } else if (message instanceof TransferMessage.StreamResponse response
+                && response.history() == null
+                && response.upTo() == null) {
             probes.hitIf(Probe.PARTIAL_STREAM_ENDED, response.partial());
             streams.remove(new StreamRoute(to.node(), from.self(), response.replica()));
         } else if (message instanceof ReplicaMessage.Forward) {
