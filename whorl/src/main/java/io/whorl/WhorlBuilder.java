@@ -404,9 +404,9 @@ public final class WhorlBuilder {
 
     /**
      * Starts the node, and blocks until it belongs to its cluster and serves requests. The call then waits up to a
-     * second for connections to the other members, some of which may be down. While handshakes are still in
-     * progress, it waits up to ten seconds if the node uses TLS or has not reached a majority of the members. An
-     * {@linkplain #ephemeral ephemeral} node also waits until another node may stop.
+     * second for connections to the other members, some of which may be down. It waits up to ten seconds while it has not
+     * reached a majority of the members, as the first node of a restarted cluster does, or while a TLS handshake is in progress.
+     * An {@linkplain #ephemeral ephemeral} node also waits until another node may stop.
      *
      * @throws StartFailedException if the node cannot start, or is not ready within the start timeout. The message
      *     gives the reason and what to do. No resources are left open

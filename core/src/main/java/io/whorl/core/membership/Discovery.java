@@ -384,7 +384,7 @@ final class Discovery {
                         List.of())
                 .withLevel(ClusterLevel.forBootstrap(supportedBy(initialMembers)));
         LOG.info(
-                "Bootstrapping cluster '{}' ({}) with {} members",
+                "Bootstrapping cluster '{}' ({}) of size {}",
                 initialState.name(),
                 initialState.id(),
                 initialState.members().size());

@@ -63,7 +63,10 @@ public final class RebuildSpaceCheck {
         lane.schedule(hasReadReplicas ? POLL_NANOS : READ_RETRIES.delayAfter(failedReads++), this::poll);
     }
 
-    /** An absent member may be damaged. A bounded bucket may lose any value. */
+    /**
+     * Returns true if the quorums imply that another member has each acknowledged write of this node. All members must be
+     * reachable, because an absent one may be damaged too. Bounded buckets are not checked, because they may evict any value.
+     */
     private boolean haveOthersAllWrites(ClusterState state) {
         return node.dataLosses().isEmpty()
                 && node.areAllMembersReachable(state)

@@ -24,8 +24,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The partitions that a consumer has claimed, from the claim until its handler's last call has been accounted for. It has
- * one stream for all of them. Used by the thread of its {@link GroupMember}, unless a method says otherwise.
+ * The partitions that one consumer of a group has claimed, and the stream that delivers their changes to its handler.
+ *
+ * <p>A share begins with the claim. It can outlive the consumer's ownership, because a call of the handler may still be running
+ * when another consumer takes over. Such a late call can overwrite a newer state, so the share then asks the group to deliver
+ * the key again, which is called a redelivery.
+ *
+ * <p>Used by the thread of its {@link GroupMember}, unless a method says otherwise.
  */
 final class GroupShare<K, V> {
     /** How long a consumer that should release its partitions keeps them for a call in progress. */
@@ -33,7 +38,7 @@ final class GroupShare<K, V> {
 
     private static final long BARRIER_ATTEMPT_NANOS = 10_000_000_000L;
 
-    /** Every heartbeat carries the redeliveries, so only about 250 failing keys may become one. */
+    /** Limits the redeliveries of failing keys to about 250, because every heartbeat carries all of them. */
     private static final int MAX_REDELIVERY_BYTES = 32 << 10;
 
     private static final int BYTES_PER_REDELIVERY = 100;
@@ -238,7 +243,9 @@ final class GroupShare<K, V> {
         if (group.id() != groupId) {
             return group.rewound(group.partitions());
         }
-        // A second Missed would not do, because it does not restore a key that the handler has removed by mistake.
+        // Deliver the late call's key again, or all keys of the share if it is unknown which were affected. Sending
+        // Missed is
+        // not enough, because that does not restore a key that the handler has removed by mistake.
         return lostDuringLease || lease.lastKey() == null
                 ? group.rewound(span)
                 : group.with(new Redelivery(platform.randomUuid().getMostSignificantBits(), lease.lastKey()));

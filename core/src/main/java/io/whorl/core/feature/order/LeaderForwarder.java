@@ -45,11 +45,14 @@ final class LeaderForwarder extends WriteForwarder {
         }
     }
 
-    /** All senders must agree on the order, so the delays that this node has measured do not change it. */
+    /** Keeps the order of the candidates, whatever delays this node has measured, because all senders must agree on it. */
     @Override
     protected void sortCandidates() {}
 
-    /** On a fallback node, the write would be concurrent with those of a node that is only paused. */
+    /**
+     * Returns true only if the node is closing, disconnected, dead, or silent for longer than a pause. A node that is only paused
+     * will coordinate writes again, and a write on a fallback node would be concurrent with those.
+     */
     @Override
     protected boolean maySkip(NodeId node) {
         return shard.peers().mayPassOver(node, Stake.ORDER);
@@ -66,8 +69,8 @@ final class LeaderForwarder extends WriteForwarder {
     }
 
     /**
-     * A node of an older release neither claims nor grants the role of coordinator. While a replica is on such a node, passing
-     * over a node that is only slow could give the key two coordinators.
+     * Returns true if a slow node must remain the coordinator, which it must while a replica is on a node of an older release.
+     * Such a node neither claims nor grants the role, so passing over the slow node could give the key two coordinators.
      */
     private boolean keepsPlaceWhileSlow(NodeId node) {
         PeerNetwork peers = shard.peers();

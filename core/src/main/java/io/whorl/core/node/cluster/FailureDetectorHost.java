@@ -270,7 +270,7 @@ public final class FailureDetectorHost {
         }
         return isEphemeral.test(id)
                 ? "It is ephemeral, and will be removed unless it returns or has a last copy"
-                : "It remains a member, and fallback nodes cover for it until it is back. Restart it, or repair its network";
+                : "It remains a member, and will catch up when it is back. Restart it, or repair its network";
     }
 
     private void onStatusChanged(DetectorOutput.StatusChanged changed) {
