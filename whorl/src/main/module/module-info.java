@@ -49,6 +49,8 @@ open module io.whorl {
             io.whorl.shedlock;
     exports io.whorl.internal.node to
             io.whorl.backup,
+            io.whorl.server,
+            io.whorl.spring,
             io.whorl.testkit;
     exports io.whorl.internal.platform to
             io.whorl.backup,

@@ -3,11 +3,13 @@ package io.whorl.server;
 import io.whorl.Whorl;
 import io.whorl.cli.command.CommandFailedException;
 import io.whorl.cli.command.ExitCodeHandler;
+import io.whorl.internal.node.EmbeddedNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
@@ -45,12 +47,14 @@ final class ReadyFile implements AutoCloseable {
         }
     }
 
+    /** The timeout does not apply to a new ephemeral node, because the platform would discard an old one with its data. */
     void createWhenNextMayStop(Whorl node) {
-        node.nextMayStop()
-                .thenApply(ignored -> true)
-                .toCompletableFuture()
-                .completeOnTimeout(false, TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS)
-                .thenAccept(this::create);
+        CompletableFuture<Boolean> nextMayStop =
+                node.nextMayStop().thenApply(ignored -> true).toCompletableFuture();
+        if (!(node instanceof EmbeddedNode embedded && embedded.isEphemeralNewcomer())) {
+            nextMayStop.completeOnTimeout(false, TimeUnit.MILLISECONDS.convert(timeout), TimeUnit.MILLISECONDS);
+        }
+        nextMayStop.thenAccept(this::create);
     }
 
     private synchronized void create(boolean nextMayStop) {

@@ -78,7 +78,9 @@ public final class ServeCommand extends PrintingCommand {
         Optional<ConsoleSettings> console = ConsoleSettings.of(settings);
         console.ifPresent(ConsoleSettings::requireFreeAddress);
         configuration.warnings().forEach(warning -> remark("warning: " + warning));
-        try (StopSignal signal = StopSignal.install()) {
+        try (StopSignal signal = settings.isOn(ServerOption.EPHEMERAL)
+                ? StopSignal.installIgnoringRepeatedTerm()
+                : StopSignal.install()) {
             return signal.interrupting(() -> start(builder))
                     .map(node -> serve(node, console, readyFile, signal))
                     .orElse(0);

@@ -79,7 +79,10 @@ enum ServerOption {
     COPY_OF("NAME", "The cluster from which the data directory was copied.", NodeSetting.COPY_OF),
     READY_FILE(
             "FILE", "An empty file to create once the next node may be stopped, for a readiness probe.", "ready-file"),
-    RESTART_PATIENCE("TIME", "Create the ready file after this time at the latest. Default: 2m.", "restart-patience"),
+    RESTART_PATIENCE(
+            "TIME",
+            "Create the ready file after this time at the latest, except on a new ephemeral node. Default: 2m.",
+            "restart-patience"),
     LOG_LEVEL("LEVEL", "error, warn, info, debug or trace. Default: info.", "log-level");
 
     /** The label of an option that is true or false, and takes no value on the command line. */

@@ -3,6 +3,7 @@ package io.whorl.server;
 import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.Whorl;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -124,5 +125,32 @@ class ServeCommandTest {
 
         assertThat(old.terminate()).as(old.errors()).isZero();
         assertThat(old.errors()).contains("has left the cluster").doesNotContain("without --data");
+    }
+
+    @Test
+    @EnabledOnOs(
+            value = {OS.LINUX, OS.MAC},
+            disabledReason = "Windows has no SIGTERM")
+    void a_repeated_sigterm_does_not_cut_a_handover_short() throws Exception {
+        try (Whorl other = Whorl.builder().listen("127.0.0.1", 0).partitions(4).start()) {
+            WhorlProcess server = shell.start(
+                    "serve",
+                    "--listen",
+                    "0",
+                    "--ephemeral",
+                    "--leave-timeout",
+                    "3m",
+                    "--contact-points",
+                    other.address(),
+                    "--ready-file",
+                    "ready");
+            await("the ready file exists").until(() -> Files.exists(home.resolve("ready")));
+
+            server.signal("TERM");
+            await("the signal has arrived").until(() -> Files.notExists(home.resolve("ready")));
+            server.terminate();
+
+            assertThat(server.errors()).contains("has left the cluster");
+        }
     }
 }

@@ -56,6 +56,11 @@ public class WhorlAutoConfiguration {
     }
 
     @Bean
+    static EphemeralHandover whorlEphemeralHandover(ConfigurableApplicationContext context) {
+        return new EphemeralHandover(context);
+    }
+
+    @Bean
     ConfiguredBuckets whorlConfiguredBuckets(WhorlProperties properties, ApplicationContext context) {
         boolean hasCaches = context.getBeanNamesForType(WhorlCaches.class, true, false).length > 0;
         return new ConfiguredBuckets(properties, context.getEnvironment(), hasCaches);

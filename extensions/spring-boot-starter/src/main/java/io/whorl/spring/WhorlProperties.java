@@ -47,7 +47,8 @@ import org.springframework.util.unit.DataSize;
  * @param replaces Id of a permanently lost member that this node replaces.
  * @param removeAfter Time after which a dead member is removed automatically. Default: never.
  * @param restartPatience Maximum time for which the application stays unready after startup while it is unsafe to stop
- *     another node. A rolling restart waits for that. Default: 2 min on Kubernetes, 0 elsewhere.
+ *     another node. A rolling restart waits for that. A new ephemeral instance keeps waiting, unless this is 0.
+ *     Default: 2 min on Kubernetes, 0 elsewhere.
  * @param access File that lists the permissions of clients without a member certificate. Requires whorl.tls.members.
  * @param tls Encryption between nodes.
  * @param buckets Buckets to create or update at startup, by name.
@@ -60,7 +61,8 @@ import org.springframework.util.unit.DataSize;
  *     limit is set for the whole cluster. Default: 256MB.
  * @param ephemeral Whether this instance will not come back once it has stopped. It then hands over its data and leaves
  *     the cluster at shutdown, and is removed after a crash. Default: false.
- * @param leaveTimeout Maximum time for which an ephemeral node hands over its data at shutdown. Default: 20 s.
+ * @param leaveTimeout Time for which a closing ephemeral node hands over data that other members also have. It continues
+ *     while it has a last copy. Default: 20 s.
  */
 @ConfigurationProperties("whorl")
 public record WhorlProperties(

@@ -15,7 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.context.annotation.Bean;
 
 class ShutdownInterrupterTest {
 
@@ -23,17 +22,10 @@ class ShutdownInterrupterTest {
     @ImportAutoConfiguration(WhorlAutoConfiguration.class)
     static class WaitingApplication {
 
-        @Bean
-        WhorlBuilderCustomizer reportWaiting() {
-            return builder -> builder.threadFactory(task -> {
-                System.out.println("the node is starting");
-                return new Thread(task);
-            });
-        }
-
         public static void main(String[] arguments) {
             new SpringApplicationBuilder(WaitingApplication.class)
                     .web(WebApplicationType.NONE)
+                    .registerShutdownHook(false) // it does not always wait for a start
                     .run("--whorl.listen=127.0.0.1:0", "--whorl.founding-nodes=3", "--whorl.start-timeout=10m");
         }
     }
@@ -56,12 +48,13 @@ class ShutdownInterrupterTest {
                 .start();
         try {
             await().until(() ->
-                    !application.isAlive() || Files.readString(output).contains("the node is starting"));
+                    !application.isAlive() || Files.readString(output).contains("is not part of a cluster yet"));
             assertThat(application.isAlive()).as(Files.readString(output)).isTrue();
 
             application.destroy();
 
             assertThat(application.onExit()).succeedsWithin(Waits.LIMIT);
+            assertThat(output).content().contains("has stopped");
         } finally {
             application.destroyForcibly();
         }

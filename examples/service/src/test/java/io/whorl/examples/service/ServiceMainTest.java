@@ -4,6 +4,7 @@ import static io.whorl.support.Waits.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.Whorl;
+import io.whorl.WhorlBuilder;
 import io.whorl.support.JavaCommand;
 import io.whorl.support.ReservedPorts;
 import java.io.IOException;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
         value = {OS.LINUX, OS.MAC},
         disabledReason = "Windows has no SIGTERM")
 class ServiceMainTest {
-    private static final int INSTANCES = 3;
+    private static final int INSTANCES = 4;
 
     @TempDir
     private Path directory;
@@ -68,27 +69,29 @@ class ServiceMainTest {
 
     @Test
     void an_instance_closes_its_node_if_it_is_stopped_during_its_start() throws Exception {
-        try (Whorl old = Whorl.builder()
-                .clusterName("notes")
-                .listen("127.0.0.1", nodePorts.port(0))
-                .partitions(4)
-                .start()) {
+        try (Whorl first = member(0).start();
+                Whorl second = member(2).contactPoints(first.address()).start()) {
             // A member that is down keeps the new instance from becoming ready.
-            Whorl.builder()
-                    .clusterName("notes")
-                    .listen("127.0.0.1", nodePorts.port(2))
-                    .contactPoints(old.address())
+            member(3)
+                    .contactPoints(first.address())
                     .dataDirectory(directory.resolve("down"))
                     .start()
                     .close();
             Process starting = launch(1, Map.of("WHORL_LEAVE_TIMEOUT", "1s", "WHORL_START_TIMEOUT", "1s"));
-            await().until(() -> old.members().size() == 3);
+            await().until(() -> second.members().size() == 4);
 
             starting.destroy();
             starting.waitFor();
 
             assertThat(log(1)).contains("The node has stopped").doesNotContain("Ready at");
         }
+    }
+
+    private WhorlBuilder member(int instance) {
+        return Whorl.builder()
+                .clusterName("notes")
+                .listen("127.0.0.1", nodePorts.port(instance))
+                .partitions(4);
     }
 
     private Process start(int instance) throws IOException {

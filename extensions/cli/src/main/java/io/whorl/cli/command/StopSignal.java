@@ -28,13 +28,28 @@ public final class StopSignal implements AutoCloseable {
 
     private final CompletableFuture<Void> received = new CompletableFuture<>();
     private final Map<String, Object> previousHandlers = new HashMap<>();
+
+    /** The signals that end the process at once if they follow SIGTERM or SIGINT. */
+    private final List<String> forcing;
+
     private Thread starting;
 
-    private StopSignal() {}
+    private StopSignal(List<String> forcing) {
+        this.forcing = forcing;
+    }
 
     /** Handles the signals until it is closed. */
     public static StopSignal install() {
-        StopSignal signal = new StopSignal();
+        return install(TERMINATING);
+    }
+
+    /** Like {@link #install()}, for a process that loses data if it ends at once. A supervisor may repeat SIGTERM. */
+    public static StopSignal installIgnoringRepeatedTerm() {
+        return install(List.of("INT"));
+    }
+
+    private static StopSignal install(List<String> forcing) {
+        StopSignal signal = new StopSignal(forcing);
         signal.replaceHandlers();
         return signal;
     }
@@ -71,7 +86,7 @@ public final class StopSignal implements AutoCloseable {
     }
 
     private synchronized void onTerminating() {
-        TERMINATING.forEach(this::restoreHandler);
+        forcing.forEach(this::restoreHandler);
         requestStop();
     }
 
