@@ -739,6 +739,19 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
       </plugin>
+      <!-- An IDE shows the Javadoc from these jars. The profiles that only run a program end before this phase. -->
+      <plugin>
+        <artifactId>maven-source-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -881,7 +894,7 @@
       </properties>
     </profile>
 
-    <!-- mvn verify -Prelease: also builds the sources and Javadoc jars and the SBOMs.
+    <!-- mvn verify -Prelease: also builds the Javadoc jars and the SBOMs.
          mvn deploy -Prelease signs and publishes them. -->
     <profile>
       <id>release</id>
@@ -890,18 +903,6 @@
       </properties>
       <build>
         <plugins>
-          <plugin>
-            <artifactId>maven-source-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>sources</id>
-                <phase>package</phase>
-                <goals>
-                  <goal>jar-no-fork</goal>
-                </goals>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <artifactId>maven-javadoc-plugin</artifactId>
             <executions>
