@@ -93,6 +93,32 @@ class EphemeralNodeTest {
     }
 
     @Test
+    void a_crash_loop_keeps_only_the_last_database_and_those_that_may_be_needed() {
+        Whorl first = start(builder(0));
+        start(builder(1).contactPoints(first.address()));
+        Whorl looping = start(builder(2).contactPoints(first.address()));
+        fill(first, 3);
+        first.createBucket("fast", BucketOptions.builder().writeQuorum(1).build());
+
+        for (int crash = 0; crash < 3; crash++) {
+            looping.awaitNextMayStop(Waits.LIMIT);
+            Whorl crashed = looping;
+            await().until(() -> crashed.buckets().equals(first.buckets()));
+            ((EmbeddedNode) crashed).crash(() -> {});
+            await().ignoreExceptions().untilAsserted(() -> first.remove(crashed.nodeId()));
+            if (crash == 0) {
+                first.dropBucket("fast");
+            }
+            looping = start(builder(2));
+        }
+
+        await().untilAsserted(() -> assertThat(directory.resolve("2/former-2")).doesNotExist());
+        assertThat(directory.resolve("2/former-1/rocks")).exists();
+        assertThat(directory.resolve("2/former-3/rocks")).exists();
+        assertFilled(looping);
+    }
+
+    @Test
     void nodes_that_all_close_at_once_continue_with_their_directories() throws InterruptedException {
         Whorl first = start(builder(0));
         start(builder(1).contactPoints(first.address()));

@@ -9,6 +9,7 @@ import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.DataMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.core.testing.TestStorage;
@@ -28,6 +29,7 @@ class ClosedMembersTest {
     private TestWorld world = new TestWorld(4);
     private BucketDefinition bucket;
     private boolean persistent;
+    private int nodesPerZone;
     private int nextNumber;
 
     @Test
@@ -122,6 +124,40 @@ class ClosedMembersTest {
     }
 
     @Test
+    void the_first_node_of_a_restarted_zone_takes_only_its_own_share() {
+        nodesPerZone = 2;
+        start(6);
+        List<WorldNode> zone = List.copyOf(running.subList(4, 6));
+        NodeId first = zone.get(0).id();
+        zone.forEach(this::close);
+        zone.forEach(node -> node.storage = new TestStorage());
+
+        zone.get(0).start();
+        running.add(zone.get(0));
+        world.run(90_000);
+
+        assertThat(state().removed()).containsExactly(first);
+        join(zone.get(1));
+        assertServedByRunningNodes();
+    }
+
+    @Test
+    void a_closed_member_for_which_a_restarted_one_waits_in_vain_is_removed() {
+        start(5);
+        List<WorldNode> closed = List.copyOf(running.subList(3, 5));
+        closed.forEach(this::close);
+        closed.get(0).storage = new TestStorage();
+
+        closed.get(0).start();
+        running.add(closed.get(0));
+        world.run(50_000);
+        assertThat(state().removed()).hasSize(1);
+
+        world.run(40_000);
+        assertServedByRunningNodes();
+    }
+
+    @Test
     void nodes_that_all_close_at_once_do_not_wait() {
         start(5);
 
@@ -199,8 +235,9 @@ class ClosedMembersTest {
     }
 
     private WorldNode newNode() {
+        String zone = nodesPerZone == 0 ? "" : "zone-" + nextNumber / nodesPerZone;
         WorldNode node = world.node(nextNumber++);
-        node.options = config -> config.with(NodeOptions.PERSISTENT, persistent);
+        node.options = config -> config.with(NodeOptions.PERSISTENT, persistent).with(NodeOptions.ZONE, zone);
         return node;
     }
 

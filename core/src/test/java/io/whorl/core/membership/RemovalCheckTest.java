@@ -103,6 +103,34 @@ class RemovalCheckTest {
         assertThat(exclusion.failure.detail()).contains("cannot be rebuilt without member");
     }
 
+    @Test
+    void a_removal_does_not_share_the_epoch_of_an_earlier_change() {
+        world.loses = message -> message.is(MoveMessage.class);
+        lost.kill();
+        world.run(100);
+
+        voter.change(new ClusterChange.CreateBucket("ahead", BucketOptions.defaults()));
+        RecordingCallback<ClusterState> earlier =
+                voter.change(new ClusterChange.CreateBucket("earlier", BucketOptions.defaults()));
+        voter.change(new ClusterChange.Remove(lost.id()));
+        world.until(() -> state().removed().contains(lost.id()));
+
+        assertThat(earlier.result.removed()).isEmpty();
+    }
+
+    @Test
+    void the_voter_does_not_count_the_replicas_of_a_member_that_has_closed_since_the_request() {
+        enableAutomaticRemoval();
+        absent.kill();
+        holdRequest();
+
+        lost.drainAndExit();
+        world.until(() -> !lost.isAlive());
+        releaseRequest();
+
+        assertThat(state().removed()).isEmpty();
+    }
+
     private void enableAutomaticRemoval() {
         requester.kill();
         requester.options = config -> config.with(NodeOptions.REMOVE_AFTER, Duration.ofSeconds(1));
@@ -112,13 +140,21 @@ class RemovalCheckTest {
 
     /** Holds back the request to give up {@link #absent} until {@link #lost} has been removed. */
     private void overtakeRequestWithRemoval() {
-        world.holds = message -> message.envelope().message() instanceof ChangeRequest request
-                && request.change().lostMember().isPresent();
-        world.until(() -> !world.held.isEmpty());
+        holdRequest();
         lost.kill();
         world.run(100);
         voter.change(new ClusterChange.Remove(lost.id()));
         world.until(() -> state().removed().contains(lost.id()));
+        releaseRequest();
+    }
+
+    private void holdRequest() {
+        world.holds = message -> message.envelope().message() instanceof ChangeRequest request
+                && request.change().lostMember().isPresent();
+        world.until(() -> !world.held.isEmpty());
+    }
+
+    private void releaseRequest() {
         world.holds = message -> false;
         world.release();
         world.run(20_000);

@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +75,9 @@ final class NodeSupervisor {
     private final Optional<ReplacementMonitor> replacement;
     private final boolean isEphemeral;
     private final EphemeralReadiness ephemeralReadiness;
+
+    /** How long a node that has handed over its data waits for its running calls. A call of {@link #close} may allow more. */
+    private volatile long callerDrainNanos = DRAIN_TIMEOUT.toNanos();
 
     /** @param admitted completed when the node has become a member */
     NodeSupervisor(
@@ -262,7 +266,7 @@ final class NodeSupervisor {
 
     void onLeaving(Runnable onDrained) {
         shutdown.leave(onDrained);
-        lane.schedule(DRAIN_TIMEOUT.toNanos(), onDrained);
+        lane.schedule(callerDrainNanos, onDrained);
     }
 
     void onLeftCluster(String reason) {
@@ -311,6 +315,8 @@ final class NodeSupervisor {
     }
 
     void close(Duration leaveTimeout, Duration drain) {
+        callerDrainNanos =
+                Math.max(callerDrainNanos, Math.min(TimeUnit.NANOSECONDS.convert(drain), Long.MAX_VALUE / 4));
         StopReason reason = handOver(leaveTimeout)
                 .map(failure -> new StopReason(StopReason.Kind.FAILED, failure, Optional.empty()))
                 .orElse(new StopReason(StopReason.Kind.CLOSED, "closed", Optional.empty()));

@@ -1,5 +1,6 @@
 package io.whorl.core.node.cluster;
 
+import io.whorl.core.ring.Ring;
 import io.whorl.core.ring.state.ClusterState;
 
 /**
@@ -8,19 +9,21 @@ import io.whorl.core.ring.state.ClusterState;
  */
 public final class ProgressWatch {
     private volatile long progressAt;
-    private volatile long epochAt;
+    private volatile long ringAt;
+    private Ring ring;
     private long epoch;
 
     public ProgressWatch(long now) {
         this.progressAt = now;
-        this.epochAt = now;
+        this.ringAt = now;
     }
 
     /** Counts a new epoch as progress. So is a move between running members, because one wave can outlast any timeout. */
     public void update(ClusterState state, boolean doAllRespond, long now) {
         if (state.epoch() != epoch) {
             epoch = state.epoch();
-            epochAt = now;
+            ringAt = state.ring().equals(ring) ? ringAt : now;
+            ring = state.ring();
             progressAt = now;
         } else if (doAllRespond && !state.layout().moves().isEmpty()) {
             progressAt = now;
@@ -31,7 +34,8 @@ public final class ProgressWatch {
         return now - progressAt;
     }
 
-    public long epochAgeNanos(long now) {
-        return now - epochAt;
+    /** Returns for how long no slot has changed its owner, even if moves were begun and aborted meanwhile. */
+    public long ringAgeNanos(long now) {
+        return now - ringAt;
     }
 }

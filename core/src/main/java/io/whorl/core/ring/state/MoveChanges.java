@@ -11,6 +11,7 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange.ChangeVerdict;
 import io.whorl.core.ring.state.PreferenceListSteps.ListStep;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -147,14 +148,8 @@ final class MoveChanges {
         } else if (step instanceof PreferenceListSteps.AddStep add) {
             return Optional.of(move(partition, 0, list.size(), MovePhase.ADDING, null, add.incoming()));
         } else if (step instanceof PreferenceListSteps.RemoveStep remove) {
-            int rank = list.size() - 1;
-            return Optional.of(move(
-                    partition,
-                    0,
-                    rank,
-                    removalPhase(remove.list().get(rank)),
-                    remove.list().get(rank),
-                    null));
+            NodeId outgoing = nextToRemove(partition, remove.list());
+            return Optional.of(move(partition, 0, list.size() - 1, removalPhase(outgoing), outgoing, null));
         }
         return Optional.empty();
     }
@@ -170,6 +165,24 @@ final class MoveChanges {
         return list.size() < Math.min(slotCounts[slotCounts.length - 1], targetSize)
                 && !list.contains(incoming)
                 && list.stream().noneMatch(node -> draft.has(node, Member.MembershipStatus.REMOVED));
+    }
+
+    /**
+     * Returns the last node of the list, or a lost member that is a replica node of the same buckets. If a leaving member gave up its
+     * slot before a lost one, the registers could be left with one of two slots, which is no majority.
+     */
+    private NodeId nextToRemove(int partition, List<NodeId> list) {
+        int last = list.size() - 1;
+        int first = Arrays.stream(draft.distinctSlotCounts(partition))
+                .filter(slots -> slots <= last)
+                .max()
+                .orElse(0);
+        for (int rank = last; rank >= first; rank--) {
+            if (draft.has(list.get(rank), Member.MembershipStatus.REMOVED)) {
+                return list.get(rank);
+            }
+        }
+        return list.get(last);
     }
 
     private MovePhase removalPhase(NodeId outgoing) {

@@ -101,10 +101,12 @@ public final class RemovalRule {
             return dueStrictly("has disappeared while it was leaving");
         }
         if (isOverdue) {
-            return overdue("is ephemeral and has been gone for a minute", Safeguard.WRITES);
+            String reason = "is ephemeral and has been gone for a minute";
+            // Like one of two members, one of the last two that stay is given up only for a successor.
+            return stayingOthers() < 2 ? dueStrictly(reason) : overdue(reason, Safeguard.WRITES);
         }
         return facts.presence() == Presence.DEAD && !RebalanceProgress.isStable(state)
-                ? due("is ephemeral, and is dead while slots move", Safeguard.WRITES)
+                ? dueStrictly("is ephemeral, and is dead while slots move")
                 : WAIT;
     }
 
@@ -184,5 +186,11 @@ public final class RemovalRule {
 
     private boolean isLeaving(NodeId node) {
         return state.has(node, Member.MembershipStatus.LEAVING);
+    }
+
+    private long stayingOthers() {
+        return state.unremovedIds().stream()
+                .filter(other -> !other.equals(facts.member()) && !isLeaving(other))
+                .count();
     }
 }

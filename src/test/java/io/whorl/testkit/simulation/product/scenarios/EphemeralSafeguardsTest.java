@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.whorl.StopReason;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.api.Registers;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.AgreementMessage;
@@ -291,6 +293,60 @@ class EphemeralSafeguardsTest {
             cluster.network().heal();
             platform.awaitTerminated();
             assertThat(state().memberIds()).containsExactly(platform.oldest().id());
+        });
+    }
+
+    @Test
+    void a_restart_makes_only_a_member_ready_that_has_been_ready_before() {
+        VirtualTime.run(world -> {
+            start(world, 1, config -> config.with(NodeOptions.PARTITIONS, 8));
+            platform.awaitReady();
+            platform.kill(platform.oldest());
+            SimulatedHost newcomer = platform.start();
+            world.await("the node is admitted", () -> newcomer.node().state().isPresent());
+
+            for (SimulatedHost host : List.of(newcomer, platform.oldest())) {
+                host.crash(false, world.random("crash"));
+                host.startIfDown();
+            }
+            world.sleep(START_TIMEOUT.multipliedBy(2));
+
+            assertThat(cluster.node(newcomer.index()).ready()).isNotDone();
+            assertThat(cluster.node(platform.oldest().index()).ready()).isCompleted();
+        });
+    }
+
+    @Test
+    void a_failed_handover_is_the_reason_for_the_stop() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config);
+            platform.instances().subList(1, 3).forEach(platform::kill);
+
+            cluster.node(0).close(Duration.ofSeconds(1));
+
+            CompletableFuture<StopReason> stopped = cluster.node(0).stopped().toCompletableFuture();
+            world.await("the node has stopped", stopped::isDone);
+            assertThat(stopped.join().kind()).isEqualTo(StopReason.Kind.FAILED);
+            assertThat(stopped.join().message()).contains("the handover has failed");
+        });
+    }
+
+    @Test
+    void the_registers_of_a_single_instance_survive_the_crash_of_its_successor() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config);
+            Registers<String, String> orders = cluster.node(0).registers("orders", Codec.utf8(), Codec.utf8());
+            orders.putIfAbsent("order", "paid");
+            platform.instances().subList(1, 3).forEach(host -> platform.terminate(host, Duration.ofMinutes(1)));
+            platform.awaitTerminated();
+            SimulatedHost bad = platform.start();
+            platform.awaitReady();
+            platform.kill(bad);
+
+            cluster.node(platform.start().index()).awaitReady();
+
+            assertThat(orders.get("order")).isPresent();
+            assertThat(state().members()).hasSize(2);
         });
     }
 

@@ -1,0 +1,226 @@
+package io.whorl.core.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.ClusterMessage;
+import io.whorl.core.message.MoveMessage;
+import io.whorl.core.node.runtime.NodePhase;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.MemberFacts;
+import io.whorl.core.ring.state.MemberFacts.Medium;
+import io.whorl.core.ring.state.MemberFacts.Occasion;
+import io.whorl.core.ring.state.MemberFacts.Presence;
+import io.whorl.core.testing.TestWorld;
+import io.whorl.core.testing.WorldNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests when an ephemeral node ends, and what the other members make of that. */
+class EphemeralLeaveTest {
+    private static final long SECOND = 1_000 * TestWorld.MILLISECOND;
+    private static final long MAX_STALL = 30 * SECOND;
+    private static final int KEYS = 20;
+
+    private final TestWorld world = new TestWorld(5);
+
+    /** The failure, if any, of each handover that has ended. */
+    private final Map<WorldNode, Optional<String>> outcomes = new LinkedHashMap<>();
+
+    private List<WorldNode> nodes;
+    private BucketDefinition bucket;
+
+    @Test
+    void the_timeout_ends_a_handover_that_the_others_can_finish() {
+        start(4);
+        stallMoves();
+        ClusterState before = state();
+
+        close(3);
+        world.run(10_000);
+
+        assertThat(outcomes).containsEntry(nodes.get(3), Optional.empty());
+        assertThat(logSince(before)).singleElement().asString().contains("was removed, because it has closed before");
+    }
+
+    @Test
+    void nodes_that_close_together_outlast_their_timeouts_and_a_slow_wave() {
+        start(5);
+        stallMoves();
+
+        close(2, 3, 4);
+        world.run(60_000);
+        assertThat(outcomes).isEmpty();
+
+        world.loses = message -> false;
+        assertAllKeysRemainOn(2);
+    }
+
+    @Test
+    void a_handover_fails_if_the_other_members_stay_unreachable() {
+        start(3);
+        world.isolate(nodes.get(2));
+
+        close(2);
+        world.run(25_000);
+        assertThat(outcomes).isEmpty();
+
+        world.run(10_000);
+        assertThat(outcomes.get(nodes.get(2)).orElseThrow())
+                .contains("no progress", "no response from", "Keep its data directory");
+    }
+
+    @Test
+    void a_handover_fails_if_a_running_member_never_takes_the_data() {
+        start(2);
+        stallMoves();
+
+        close(1);
+        world.run(330_000);
+
+        assertThat(outcomes.get(nodes.get(1)).orElseThrow()).contains("slots are left to move");
+    }
+
+    @Test
+    void a_node_that_is_cut_off_does_not_give_up_because_another_has_run_out_of_time() {
+        start(5);
+        stallMoves();
+        close(4);
+        world.until(() -> !nodes.get(4).isAlive());
+        world.isolate(nodes.get(3));
+
+        close(3);
+        world.run(15_000);
+
+        assertThat(outcomes).doesNotContainKey(nodes.get(3));
+    }
+
+    @Test
+    void a_cluster_that_closes_as_a_whole_ends_without_a_failure() {
+        start(3);
+        stallMoves();
+
+        close(0, 1, 2);
+        world.run(3_000);
+
+        assertThat(outcomes.values()).hasSize(3).containsOnly(Optional.empty());
+    }
+
+    @Test
+    void the_last_member_waits_for_a_successor_that_is_about_to_be_admitted() {
+        start(1);
+        world.holds = message -> message.is(ClusterMessage.DiscoverCluster.class);
+        nodes = List.of(ephemeral(1).contacts(nodes.get(0)), nodes.get(0));
+        nodes.get(0).start();
+        world.until(() -> !world.held.isEmpty());
+
+        close(1);
+        world.run(500);
+        world.holds = message -> false;
+        world.release();
+
+        world.until(() -> nodes.get(0).ready);
+        assertAllKeysRemainOn(1);
+    }
+
+    @Test
+    void a_node_that_has_begun_its_handover_serves_calls_without_data_until_it_is_closed() {
+        start(4);
+        WorldNode node = nodes.get(3);
+        ClusterState before = state();
+
+        node.node.beginHandover();
+        world.run(30_000);
+        ClusterState leaving = state();
+
+        assertThat(leaving.ring().nodes()).doesNotContain(node.id());
+        assertThat(node.put(bucket, "late", "v").failure).isNull();
+        assertThat(logSince(before)).singleElement().asString().contains("is leaving");
+        close(3);
+        assertAllKeysRemainOn(3);
+        assertThat(logSince(leaving))
+                .singleElement()
+                .asString()
+                .contains(node.id().toString(), "has left");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_removed_node_knows_whether_the_remaining_members_had_its_writes(boolean isOtherRemovedToo) {
+        start(5);
+        for (WorldNode lost : nodes.subList(isOtherRemovedToo ? 3 : 4, 5)) {
+            lost.kill();
+        }
+        world.run(1_000);
+        nodes.stream()
+                .filter(node -> !node.isAlive())
+                .forEach(lost -> nodes.get(0).change(new ClusterChange.Remove(lost.id())));
+        world.run(5_000);
+
+        nodes.get(4).start();
+        world.until(() -> nodes.get(4).stopReason != null);
+
+        assertThat(nodes.get(4).node.monitor().phase()).isEqualTo(NodePhase.REMOVED);
+        assertThat(nodes.get(4).node.monitor().wasRedundant()).isEqualTo(!isOtherRemovedToo);
+    }
+
+    private void start(int size) {
+        IntStream.range(0, size).forEach(this::ephemeral);
+        nodes = world.cluster(size);
+        bucket = nodes.get(0).bucket("b", BucketOptions.defaults());
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(nodes.get(0).put(bucket, "k" + i, "v").failure).isNull();
+        }
+        world.run(1_000);
+    }
+
+    private WorldNode ephemeral(int number) {
+        WorldNode node = world.node(number);
+        node.options = config -> config.with(NodeOptions.EPHEMERAL, true);
+        return node;
+    }
+
+    private void stallMoves() {
+        world.loses = message -> message.is(MoveMessage.class);
+    }
+
+    private void close(int... numbers) {
+        for (int number : numbers) {
+            WorldNode node = nodes.get(number);
+            node.node.handOver(SECOND, MAX_STALL, failure -> {
+                outcomes.put(node, failure);
+                node.drainAndExit();
+            });
+        }
+    }
+
+    private void assertAllKeysRemainOn(int members) {
+        world.until(() ->
+                outcomes.size() == nodes.size() - members && state().members().size() == members);
+        assertThat(outcomes.values()).containsOnly(Optional.empty());
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(nodes.get(0).values(bucket, "k" + i, 0)).containsExactly("v");
+        }
+    }
+
+    private List<String> logSince(ClusterState before) {
+        MemberFacts.Observer observer = new MemberFacts.Observer(state().unremovedIds(), true, false, false);
+        return MemberChangeLog.describe(
+                before,
+                state(),
+                member -> new MemberFacts(member, Occasion.ABSENCE, Presence.CLOSED, 0, true, Medium.DISK, observer));
+    }
+
+    private ClusterState state() {
+        return nodes.get(0).node.state().orElseThrow();
+    }
+}

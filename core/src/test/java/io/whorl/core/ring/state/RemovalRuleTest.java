@@ -1,0 +1,230 @@
+package io.whorl.core.ring.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.ring.Address;
+import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.Member.MembershipStatus;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.MemberFacts.Medium;
+import io.whorl.core.ring.state.MemberFacts.Occasion;
+import io.whorl.core.ring.state.MemberFacts.Presence;
+import io.whorl.core.ring.state.RemovalRule.RemovalVerdict;
+import io.whorl.core.ring.state.codec.ChangeCodec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class RemovalRuleTest {
+    private static final NodeId SELF = new NodeId(1);
+    private static final NodeId MEMBER = new NodeId(2);
+    private static final NodeId OTHER = new NodeId(3);
+    private static final BucketOptions REGISTERS =
+            BucketOptions.builder().linearizable().build();
+
+    private final List<NodeId> responsive = new ArrayList<>();
+    private ClusterState state;
+    private Medium medium = Medium.DISK;
+    private boolean isEphemeral = true;
+    private boolean hasHints;
+    private boolean wasInEveryMajority;
+
+    @ParameterizedTest(name = "{0}, leaving {1}, after {2} s")
+    @CsvSource({
+        "PRESENT, true, 0, false",
+        "UNREACHABLE, false, 0, false",
+        "UNREACHABLE, true, 0, true",
+        "DEAD, false, 59, false",
+        "DEAD, false, 60, true",
+        "DEAD, true, 0, true",
+        "NOT_MET, true, 59, false",
+        "NOT_MET, true, 60, true",
+        "CLOSED, false, 0, true"
+    })
+    void an_ephemeral_member_gets_a_minute_unless_it_was_departing(
+            Presence presence, boolean isLeaving, int seconds, boolean isPermitted) {
+        start(3, BucketOptions.defaults());
+        if (isLeaving) {
+            leave(MEMBER);
+        }
+
+        RemovalVerdict verdict = decide(Occasion.ABSENCE, presence, seconds);
+
+        assertThat(verdict.isPermitted()).isEqualTo(isPermitted);
+        assertThat(verdict.safeguard()).isEqualTo(Safeguard.WRITES);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ABSENCE", "SUCCESSOR", "WAITING_SUCCESSOR", "OTHER_JOINED", "OTHER_RESTARTED"})
+    void a_closed_member_that_may_have_a_directory_keeps_its_place(Occasion occasion) {
+        start(3, BucketOptions.defaults());
+        isEphemeral = false;
+        medium = Medium.UNKNOWN;
+
+        assertThat(decide(occasion, Presence.CLOSED, 600).isDue()).isFalse();
+    }
+
+    @Test
+    void a_member_that_responds_to_others_has_no_successor() {
+        start(3, BucketOptions.defaults());
+
+        assertThat(decide(Occasion.SUCCESSOR, Presence.PRESENT, 0).isDue()).isFalse();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Medium.class)
+    void two_silent_members_keep_each_other_unless_remove_after_says_otherwise(Medium any) {
+        start(5, BucketOptions.defaults());
+        medium = any;
+        responsive.remove(OTHER);
+
+        assertThat(objection(Occasion.ABSENCE, Presence.DEAD, 600)).contains("acknowledged writes", "no response");
+        assertThat(objection(Occasion.SUCCESSOR, Presence.DEAD, 600)).contains("acknowledged writes");
+        assertThat(decide(Occasion.REMOVE_AFTER, Presence.DEAD, 0).isPermitted())
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"CLOSED, 60", "DEAD, 180"})
+    void members_that_have_ended_together_are_given_up_in_the_end(Presence presence, int seconds) {
+        start(5, BucketOptions.defaults());
+        leave(MEMBER);
+        responsive.remove(OTHER);
+
+        assertThat(objection(Occasion.ABSENCE, presence, seconds - 1)).contains("acknowledged writes");
+        assertThat(decide(Occasion.ABSENCE, presence, seconds).isPermitted()).isTrue();
+        assertThat(decide(Occasion.ABSENCE, presence, seconds).safeguard()).isEqualTo(Safeguard.KEYS);
+    }
+
+    @ParameterizedTest(name = "N = {0} in {1}")
+    @CsvSource({"3, DISK, true", "1, MEMORY, true", "1, DISK, false", "1, UNKNOWN, false"})
+    void with_a_write_quorum_of_one_an_overdue_member_stays_only_for_a_last_replica_on_disk(
+            int replicas, Medium where, boolean isPermitted) {
+        start(3, BucketOptions.builder().replicas(replicas).writeQuorum(1).build());
+        medium = where;
+
+        assertThat(decide(Occasion.ABSENCE, Presence.DEAD, 60).isPermitted()).isEqualTo(isPermitted);
+    }
+
+    @Test
+    void an_unknown_member_is_taken_to_be_like_the_node_at_its_address() {
+        start(3, BucketOptions.builder().replicas(1).build());
+        medium = Medium.UNKNOWN;
+
+        assertThat(objection(Occasion.EMPTY_DIRECTORY, Presence.NOT_MET, 0)).contains("last replica");
+        assertThat(decide(Occasion.EMPTY_MEMORY, Presence.NOT_MET, 0).isPermitted())
+                .isTrue();
+    }
+
+    @Test
+    void a_node_ends_only_after_it_has_announced_its_leave_and_relies_on_no_leaving_member() {
+        start(5, BucketOptions.defaults());
+        assertThat(objection(Occasion.OWN_END, Presence.PRESENT, 0)).contains("announce");
+
+        leave(MEMBER);
+        assertThat(decide(Occasion.OWN_END, Presence.PRESENT, 0).isPermitted()).isTrue();
+
+        leave(OTHER);
+        assertThat(objection(Occasion.OWN_END, Presence.PRESENT, 0)).contains("acknowledged writes", "leave of");
+    }
+
+    @Test
+    void hints_keep_a_node_only_while_another_is_leaving_too() {
+        start(5, BucketOptions.builder().replicas(5).build());
+        hasHints = true;
+        leave(MEMBER);
+        assertThat(decide(Occasion.OWN_END, Presence.PRESENT, 0).isPermitted()).isTrue();
+
+        leave(OTHER);
+        assertThat(objection(Occasion.OWN_END, Presence.PRESENT, 0)).contains("hints");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"OWN_END, PRESENT", "ABSENCE, UNREACHABLE", "ABSENCE, DEAD"})
+    void one_of_two_members_may_have_acknowledged_writes_alone(Occasion occasion, Presence presence) {
+        start(2, BucketOptions.defaults());
+        leave(MEMBER);
+
+        assertThat(objection(occasion, presence, 0)).contains("on two members");
+    }
+
+    @Test
+    void registers_continue_on_one_of_two_members_only_if_that_was_in_every_majority_and_stays_alone() {
+        start(2, REGISTERS);
+        assertThat(objection(Occasion.WAITING_SUCCESSOR, Presence.UNREACHABLE, 0))
+                .contains("majority");
+
+        wasInEveryMajority = true;
+        assertThat(decide(Occasion.WAITING_SUCCESSOR, Presence.UNREACHABLE, 0).isPermitted())
+                .isTrue();
+        assertThat(objection(Occasion.SUCCESSOR, Presence.UNREACHABLE, 0)).contains("majority");
+
+        state = state.after(new ClusterChange.Admit(member(3), Optional.empty()))
+                .state();
+        assertThat(objection(Occasion.ABSENCE, Presence.DEAD, 60)).contains("majority");
+    }
+
+    @Test
+    void one_of_two_members_that_has_restarted_or_skipped_an_epoch_may_have_missed_a_majority() {
+        start(2, REGISTERS);
+        long epoch = state.epoch();
+
+        assertThat(new RegisterWitness(epoch - 1).after(state, SELF).wasInEveryMajority())
+                .isTrue();
+        assertThat(new RegisterWitness(epoch - 2).after(state, SELF).wasInEveryMajority())
+                .isFalse();
+        assertThat(RegisterWitness.NONE.after(state, SELF).wasInEveryMajority()).isFalse();
+    }
+
+    @Test
+    void a_restarted_member_revokes_its_leave_with_the_bytes_of_an_admission() {
+        start(3, BucketOptions.defaults());
+        leave(MEMBER);
+        Member leaving = state.member(MEMBER).orElseThrow();
+        ClusterChange revocation = new ClusterChange.RevokeLeave(leaving);
+
+        assertThat(ChangeCodec.encode(revocation))
+                .isEqualTo(ChangeCodec.encode(new ClusterChange.Admit(leaving, Optional.empty())));
+        assertThat(state.after(ChangeCodec.decode(ChangeCodec.encode(revocation)))
+                        .state()
+                        .has(MEMBER, MembershipStatus.ACTIVE))
+                .isTrue();
+    }
+
+    private void start(int size, BucketOptions options) {
+        List<Member> members =
+                IntStream.rangeClosed(1, size).mapToObj(RemovalRuleTest::member).toList();
+        state = ClusterState.bootstrap(new ClusterId(1), "test", members, 32, List.of())
+                .withLevel(ClusterLevel.LATEST)
+                .after(new ClusterChange.CreateBucket("b", options))
+                .state();
+        responsive.addAll(state.memberIds());
+    }
+
+    private void leave(NodeId node) {
+        state = state.after(new ClusterChange.Leave(node)).state();
+    }
+
+    private String objection(Occasion occasion, Presence presence, int seconds) {
+        return decide(occasion, presence, seconds).objection().orElseThrow().reason();
+    }
+
+    private RemovalVerdict decide(Occasion occasion, Presence presence, int seconds) {
+        MemberFacts.Observer observer = new MemberFacts.Observer(responsive, true, hasHints, wasInEveryMajority);
+        return RemovalRule.decide(
+                state,
+                new MemberFacts(MEMBER, occasion, presence, seconds * 1_000_000_000L, isEphemeral, medium, observer));
+    }
+
+    private static Member member(int number) {
+        return new Member(new NodeId(number), new Address("n" + number, 1), "", 1, MembershipStatus.ACTIVE);
+    }
+}

@@ -1,0 +1,54 @@
+package io.whorl.model;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.model.RemovalModel.RemovalBug;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks that no automatic step gives up an acknowledged write or a register's majority, and that simpler rules would. */
+class RemovalModelTest {
+    @ParameterizedTest(name = "{0} members, registers {1}, {2} joins, {3} leaves, {4} faults")
+    @CsvSource({
+        "1, false, 2, 1, 1",
+        "1, true, 2, 1, 1",
+        "3, false, 1, 1, 1",
+        "3, true, 1, 1, 1",
+        "4, false, 0, 3, 0",
+        "5, false, 0, 0, 2",
+        "5, true, 0, 0, 2"
+    })
+    void nothing_is_given_up(int founders, boolean registers, int joins, int leaves, int faults) {
+        assertSafe(new RemovalModel(founders, registers, joins, leaves, faults, RemovalBug.NONE));
+    }
+
+    @Tag("slow")
+    @ParameterizedTest(name = "{0} members, registers {1}")
+    @CsvSource({"2, false", "2, true", "3, false", "3, true"})
+    void nothing_is_given_up_with_a_join_two_leaves_and_two_faults(int founders, boolean registers) {
+        assertSafe(new RemovalModel(founders, registers, 1, 2, 2, RemovalBug.NONE));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ENDS_AT_TIMEOUT, 4, false, 0, 2, 0, An acknowledged write is given up",
+        "NO_SECOND_CHECK, 5, true, 0, 0, 3, The registers lose their majority",
+        "OVERDUE_NEEDS_ONE_REPLICA, 5, false, 0, 0, 2, An acknowledged write is given up",
+        "ANY_SURVIVOR_OF_TWO, 1, true, 1, 1, 1, An acknowledged write is given up",
+        "PAIR_NEEDS_NO_SUCCESSOR, 2, false, 0, 0, 1, An acknowledged write is given up"
+    })
+    void a_simpler_rule_is_unsafe(
+            RemovalBug bug, int founders, boolean registers, int joins, int leaves, int faults, String violation) {
+        assertThat(ModelCheckResult.check(new RemovalModel(founders, registers, joins, leaves, faults, bug))
+                        .counterexample())
+                .endsWith(violation + "\n");
+    }
+
+    private static void assertSafe(RemovalModel model) {
+        ModelCheckResult result = ModelCheckResult.check(model);
+
+        assertThat(result.counterexample()).isEmpty();
+        assertThat(result.states()).isGreaterThan(100);
+    }
+}
