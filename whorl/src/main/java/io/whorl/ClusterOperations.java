@@ -37,7 +37,7 @@ import java.util.concurrent.CompletableFuture;
 public interface ClusterOperations extends ClusterPlans {
 
     /**
-     * Decommissions this node: transfers all of its slots and hints to other members, leaves the cluster permanently,
+     * Hands over all of this node's slots and hints to other members, leaves the cluster permanently,
      * and then closes like {@link Whorl#close}. The node serves requests until it closes. The call blocks until then,
      * which takes about as long as copying the node's data. The data directory cannot be used afterwards. To stop a
      * node that will return, close it instead.

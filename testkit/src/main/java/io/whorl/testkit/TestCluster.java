@@ -333,7 +333,7 @@ public class TestCluster implements AutoCloseable {
     }
 
     /**
-     * Decommissions a node, and waits until it has handed its data to the other nodes and closed. Its index is not
+     * Makes a node leave, and waits until it has handed its data to the other nodes and closed. Its index is not
      * reused.
      *
      * @throws IllegalStateException if the node is not running

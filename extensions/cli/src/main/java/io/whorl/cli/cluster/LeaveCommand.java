@@ -10,10 +10,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Decommissions a node: the node hands off its data and leaves the cluster. */
+/** Makes a node hand over its data and leave the cluster. */
 @Command(
         name = "leave",
-        description = "Decommissions a running node: it hands off its data, leaves the cluster permanently, and stops."
+        description = "Makes a running node hand over its data, leave the cluster permanently, and stop."
                 + " Waits until the node has left.",
         footer = {"", "Example:", "  whorl leave shop-2:7701"})
 public final class LeaveCommand extends DestructiveCommand {
