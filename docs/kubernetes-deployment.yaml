@@ -106,6 +106,8 @@ spec:
               value: "8081"
             - name: MANAGEMENT_SERVER_ADDRESS
               value: 127.0.0.1
+            - name: MANAGEMENT_ENDPOINT_WHORL_ACCESS
+              value: unrestricted
             - name: MANAGEMENT_ENDPOINT_HEALTH_PROBES_ADDADDITIONALPATHS # serves /livez and /readyz on the public port
               value: "true"
           resources:
