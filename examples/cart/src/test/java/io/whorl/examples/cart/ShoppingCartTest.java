@@ -2,12 +2,15 @@ package io.whorl.examples.cart;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.support.NoWarnings;
+import io.whorl.testkit.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 class ShoppingCartTest {
 
@@ -39,5 +42,16 @@ class ShoppingCartTest {
                 .containsAnyOf(
                         "siblings: neither side saw the other's write: [[book, chalk], [book, lamp, pen]]",
                         "siblings: neither side saw the other's write: [[book, lamp, pen], [book, chalk]]");
+    }
+
+    @Test
+    @ExtendWith(NoWarnings.class)
+    void a_start_a_deployment_and_a_stop_log_no_warning() {
+        try (TestCluster cluster =
+                TestCluster.builder(3).partitions(16).ephemeral().start()) {
+            new CartService(cluster.node(0)).add("alice", "book");
+            cluster.replaceOneByOne();
+            assertThat(new CartService(cluster.node(1)).items("alice")).containsExactly("book");
+        }
     }
 }

@@ -2,11 +2,16 @@ package io.whorl.examples.devices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.support.NoWarnings;
+import io.whorl.testkit.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 class DevicesTest {
 
@@ -26,5 +31,20 @@ class DevicesTest {
                         "Node 1 gets the lock at once: false",
                         "Node 1 gets the lock after the lease: true",
                         "Executed in order, and once each: [wake, heat, sleep]");
+    }
+
+    @Test
+    @ExtendWith(NoWarnings.class)
+    void a_start_a_deployment_and_a_stop_log_no_warning() {
+        try (TestCluster cluster =
+                TestCluster.builder(3).partitions(16).ephemeral().start()) {
+            DeviceService before = new DeviceService(cluster.node(0));
+            before.report("hall", new DeviceService.State(21.5, 80));
+            before.enqueue("hall", "heat");
+            cluster.replaceOneByOne();
+            List<String> actions = new ArrayList<>();
+            new DeviceService(cluster.node(1)).deliver("hall", (command, token) -> actions.add(command.action()));
+            assertThat(actions).containsExactly("heat");
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.whorl.examples.flags;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.support.NoWarnings;
 import io.whorl.testkit.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 class FlagsTest {
 
@@ -58,5 +60,20 @@ class FlagsTest {
                 .mapToObj(i -> "user" + i)
                 .filter(user -> flags.isOn("checkout", user))
                 .toList();
+    }
+
+    @Test
+    @ExtendWith(NoWarnings.class)
+    void a_start_a_deployment_and_a_stop_log_no_warning() {
+        try (TestCluster cluster =
+                TestCluster.builder(3).partitions(16).ephemeral().start()) {
+            // This view stays open until its node is replaced.
+            new FeatureFlags(cluster.node(2)).rollOut("checkout", 100);
+            cluster.replaceOneByOne();
+            try (FeatureFlags flags = new FeatureFlags(cluster.node(1))) {
+                flags.awaitCurrent();
+                assertThat(flags.isOn("checkout", "alice")).isTrue();
+            }
+        }
     }
 }

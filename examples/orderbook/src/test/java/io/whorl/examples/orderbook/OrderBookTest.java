@@ -2,11 +2,16 @@ package io.whorl.examples.orderbook;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.api.Codec;
+import io.whorl.api.CompositeKey;
+import io.whorl.support.NoWarnings;
+import io.whorl.testkit.TestCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 @Tag("slow")
 class OrderBookTest {
@@ -19,5 +24,18 @@ class OrderBookTest {
                 .contains("with one node down: 600 orders placed")
                 .contains("every read returned a consistent book");
         assertThat(passed).isTrue();
+    }
+
+    @Test
+    @ExtendWith(NoWarnings.class)
+    void a_start_a_deployment_and_a_stop_log_no_warning() {
+        try (TestCluster cluster =
+                TestCluster.builder(3).partitions(16).ephemeral().start()) {
+            var keys = Codec.composite(Codec.utf8(), Codec.sortedInt64());
+            new SymbolBook(cluster.node(0).bucket("orders", keys, Codec.int64()), "ACME").place(1, 100);
+            cluster.replaceOneByOne();
+            assertThat(cluster.node(1).bucket("orders", keys, Codec.int64()).get(CompositeKey.of("ACME", 1L)))
+                    .contains(100L);
+        }
     }
 }

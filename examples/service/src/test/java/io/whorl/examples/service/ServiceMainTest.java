@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.support.JavaCommand;
+import io.whorl.support.NoWarnings;
 import io.whorl.support.ReservedPorts;
 import java.io.IOException;
 import java.io.InputStream;
@@ -47,7 +48,7 @@ class ServiceMainTest {
     }
 
     @Test
-    void a_note_survives_the_replacement_of_its_instance() throws Exception {
+    void a_note_survives_the_replacement_of_its_instance_and_nothing_warns() throws Exception {
         Process old = start(0);
         HttpURLConnection put = request(0, "/notes/alice");
         put.setRequestMethod("PUT");
@@ -55,7 +56,7 @@ class ServiceMainTest {
         put.getOutputStream().write("book".getBytes(StandardCharsets.UTF_8));
         assertThat(put.getResponseCode()).isEqualTo(204);
 
-        start(1);
+        Process successor = start(1);
         old.destroy();
         old.waitFor();
 
@@ -65,6 +66,10 @@ class ServiceMainTest {
                 assertThat(note).hasContent("book");
             }
         });
+
+        successor.destroy();
+        successor.waitFor();
+        NoWarnings.assertNoneIn(log(0) + log(1));
     }
 
     @Test
@@ -95,7 +100,11 @@ class ServiceMainTest {
     }
 
     private Process start(int instance) throws IOException {
-        Process process = launch(instance, Map.of());
+        Process process = launch(
+                instance,
+                Map.of(
+                        "WHORL_DATA_DIRECTORY",
+                        directory.resolve("data-" + instance).toString()));
         await().untilAsserted(() -> assertThat(log(instance)).contains("Ready at"));
         assertThat(request(instance, "/ready").getResponseCode()).isEqualTo(200);
         return process;

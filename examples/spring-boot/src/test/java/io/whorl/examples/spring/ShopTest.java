@@ -2,6 +2,7 @@ package io.whorl.examples.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.support.NoWarnings;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -21,10 +22,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the three pods of docs/kubernetes.yaml in this process. Each has a node, a web server and a data directory. */
 @Tag("slow")
+@ExtendWith(NoWarnings.class)
 class ShopTest {
     private static final int PODS = 3;
     private static final int BROWSERS = 2;
