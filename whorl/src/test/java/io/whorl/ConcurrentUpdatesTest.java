@@ -70,8 +70,9 @@ class ConcurrentUpdatesTest {
         assertThat(later.get(Waits.LIMIT_SECONDS, TimeUnit.SECONDS)).isOne();
     }
 
-    private boolean isClosing() {
-        return catchThrowable(() -> visits.get("home")) instanceof NodeClosedException;
+    /** Asks on another thread, because a closing node still serves the function of a running update. */
+    private boolean isClosing() throws Exception {
+        return threads.submit(() -> catchThrowable(() -> visits.get("home"))).get() instanceof NodeClosedException;
     }
 
     @Test

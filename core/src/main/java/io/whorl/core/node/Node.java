@@ -259,6 +259,11 @@ public final class Node implements Gateway, ShutdownControl {
     }
 
     @Override
+    public void prepareDrain() {
+        context.ports().cluster().execute(() -> cluster.drainProtocol().prepare());
+    }
+
+    @Override
     public void drain(Runnable drained) {
         context.ports().cluster().execute(() -> cluster.drain(drained));
     }

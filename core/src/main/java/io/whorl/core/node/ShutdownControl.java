@@ -21,6 +21,9 @@ public interface ShutdownControl {
      */
     void handOver(long timeoutNanos, long maxStallNanos, Consumer<Optional<String>> done);
 
+    /** Declares that {@link #drain} will follow. Peers that drain meanwhile keep serving this node until it is idle. */
+    void prepareDrain();
+
     /**
      * Drains the node before it is {@linkplain #close closed}: peers stop sending requests to it, and it completes the
      * ones that it has. The host must already reject new callers; requests in flight continue. A node that stores

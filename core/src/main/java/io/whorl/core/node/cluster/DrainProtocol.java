@@ -97,9 +97,14 @@ public final class DrainProtocol {
      * @param drained run on the cluster lane once no peer waits for this node; possibly never
      */
     public void start(Runnable drained) {
+        prepare();
+        resign(0, drained);
+    }
+
+    /** Begins the drain without a goodbye. From now on, this node keeps sending requests to peers that drain too. */
+    public void prepare() {
         context.lifecycle().enter(NodePhase.DRAINING);
         awaitingRelease.forEach((peer, incarnation) -> connections.markDraining(peer, incarnation, false));
-        resign(0, drained);
     }
 
     /** Peers pass over a node from its goodbye on, so it must have completed its updates by then. */
