@@ -515,9 +515,12 @@ public final class MemberConnections implements Transport.Sink {
             monitor.onDisconnected(peer);
         }
         awaitedSince.remove(peer);
-        closing.remove(peer);
+        boolean hasSaidGoodbye = closing.remove(peer);
         inFlight.values().forEach(outgoing -> outgoing.onDisconnect(peer));
         avoid(peer);
+        if (hasSaidGoodbye) {
+            callSuccessorOf(peer);
+        }
     }
 
     @Override
@@ -535,14 +538,32 @@ public final class MemberConnections implements Transport.Sink {
                 clock.onReading(peerIncarnation, envelope.instant(), now);
             }
             if (response.request() == ClientMessage.GOODBYE) {
-                closing.add(from);
-                release(from, peerIncarnation);
+                onGoodbye(from, peerIncarnation);
             }
             dispatch(from, response);
             ClusterState known = state;
             if (known != null && envelope.epoch() > known.epoch() && refreshing.compareAndSet(false, true)) {
                 refresh(REFRESH_NANOS, new RefreshCallback());
             }
+        }
+    }
+
+    /** Fetches the closing member's cluster state before releasing it, because an idle client may not know its successor. */
+    private void onGoodbye(NodeId member, long incarnation) {
+        closing.add(member);
+        Runnable release = () -> release(member, incarnation);
+        call(
+                new StateCall(true),
+                member,
+                REFRESH_NANOS,
+                adopting(Callback.of(known -> release.run(), failure -> release.run())));
+    }
+
+    /** Members say goodbye only to clients that have called them, and the closed member may have been the only such one. */
+    private void callSuccessorOf(NodeId closed) {
+        ClusterState known = state;
+        if (known != null && known.memberIds().stream().anyMatch(member -> !member.equals(closed))) {
+            refreshNearby(REFRESH_NANOS, Callback.of(newest -> {}, failure -> {}));
         }
     }
 

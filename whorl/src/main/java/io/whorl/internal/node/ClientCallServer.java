@@ -182,6 +182,11 @@ final class ClientCallServer {
                 submitCall(call, bucket, nanos, incoming);
                 return;
             }
+            if (call instanceof DataCall.StateCall fetch && fetch.skipsVoters()) {
+                // A closing node answers too, because the client may know no other member.
+                submitCall(call, bucket, nanos, incoming);
+                return;
+            }
             try {
                 requests.enter();
             } catch (WhorlException e) {
