@@ -31,8 +31,8 @@ import java.util.Optional;
  *   <li>A register that the body only reads yields to its writers after a wait, and the body runs again. To keep the
  *       register for longer, put its value back.
  *   <li>A body that only reads, and reads the same keys in each run, is served from a snapshot, and commits however
- *       slow it is. One that still reads new keys after a second commits only if the earlier ones have not changed.
- *       Prefer {@link #getAll}, because each separate read validates all earlier ones again.
+ *       slow it is. One that still reads new keys after half of a waiting writer's timeout commits only if the
+ *       earlier ones have not changed. Prefer {@link #getAll}, because each separate read validates all earlier ones again.
  * </ul>
  */
 public interface Transaction {

@@ -7,6 +7,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Registers;
 import io.whorl.api.RequestKind;
 import io.whorl.api.Transaction;
+import io.whorl.api.WhorlException;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
@@ -229,6 +230,38 @@ class ReadOnlyTransactionTest {
             });
 
             assertThat(log.asMap()).containsEntry("sum", 3L);
+        });
+    }
+
+    /** The two sides of one limit: a writer waits long enough for a short report, and not so long that it fails. */
+    @ParameterizedTest(name = "a report of {0} ms commits: {1}")
+    @CsvSource({"1500, true", "2000, true", "6000, false"})
+    void steady_updates_all_succeed_and_let_a_short_report_commit(int workMillis, boolean commits) {
+        run(() -> {
+            List<WhorlException> failures = new ArrayList<>();
+            CompletableFuture<Void> report = world.spawn("report", () -> {
+                try {
+                    cluster.node(2).transact(Duration.ofMillis(4L * workMillis), tx -> {
+                        long head = read(tx, "head");
+                        for (int i = 0; i < 10; i++) {
+                            read(tx, "line-" + head + "-" + i);
+                            workFor(Duration.ofMillis(workMillis / 10));
+                        }
+                        return head;
+                    });
+                } catch (WhorlException e) {
+                    failures.add(e);
+                }
+            });
+
+            while (!report.isDone()) {
+                log.with(Duration.ofSeconds(5)).update("head", head -> head.orElseThrow() + 1);
+                world.sleep(Duration.ofMillis(400));
+            }
+
+            assertThat(failures)
+                    .hasSize(commits ? 0 : 1)
+                    .allMatch(e -> e.getMessage().contains("because the timeout"));
         });
     }
 

@@ -56,8 +56,8 @@ public final class RegisterReservations {
      */
     static final long READER_OPERATION_ID = 2;
 
-    /** Enough for a reader to wait for the commits in flight, and then to read its registers twice. */
-    private static final int READER_ROUND_TRIPS = 16;
+    /** Enough for a transaction to read its registers again and to commit. */
+    private static final int WRITER_ROUND_TRIPS = 16;
 
     /** A reservation ends if it is not renewed for this long, because its caller may have died. */
     public static final long LEASE_NANOS = 1_000_000_000L;
@@ -139,16 +139,19 @@ public final class RegisterReservations {
                 request.request(), request.replica(), RegisterWriterStatus.REFUSED, 0, RESERVED);
     }
 
-    private long readerLeaseNanos(RegisterWriterRequest request) {
+    /** Returns how long a writer waits for readers: half of its timeout, or as little as a quarter if the replicas are distant. */
+    private long waitForReadersNanos(RegisterWriterRequest request) {
         long roundTripNanos = context.slots(request.replica())
                 .map(slots -> Math.max(context.distanceNanos(slots), context.usualResponseNanos(slots)))
                 .orElse(0L);
-        return Math.min(LEASE_NANOS + READER_ROUND_TRIPS * roundTripNanos, MAX_WAIT_NANOS);
+        long timeoutNanos = request.timeoutNanos();
+        return Math.max(
+                timeoutNanos / 4, Math.min(timeoutNanos / 2, timeoutNanos - WRITER_ROUND_TRIPS * roundTripNanos));
     }
 
     /** What a transaction does with a register, from the weakest claim to the strongest. */
     private enum ReservationMode {
-        /** It writes nothing at all. The reservation is not renewed, and a writer waits for a quarter of its timeout at most. */
+        /** It writes nothing at all. A writer waits for half of its timeout at most. */
         READER,
         /** It reads this register, and writes others. A writer waits for two thirds of its timeout at most. */
         SHARED,
@@ -212,8 +215,7 @@ public final class RegisterReservations {
                 Consumer<RegisterWriterResponse> respond) {
             long priority = request.priority();
             boolean isExclusive = mode == ReservationMode.EXCLUSIVE;
-            long endsAt =
-                    context.now() + (mode == ReservationMode.READER ? readerLeaseNanos(request) : leaseNanos(request));
+            long endsAt = context.now() + leaseNanos(request);
             Reservation reservation = byPriority.get(priority);
             if (reservation == null) {
                 reservation = new Reservation();
@@ -307,7 +309,7 @@ public final class RegisterReservations {
                 return;
             }
             long timeoutNanos = request.timeoutNanos();
-            endReadsAfter(writer, Math.min(timeoutNanos / 4, readerLeaseNanos(request)), ReservationMode.READER);
+            endReadsAfter(writer, waitForReadersNanos(request), ReservationMode.READER);
             // With more time, the sender repeats the request after its rejection.
             if (timeoutNanos < 2 * MAX_WAIT_NANOS) {
                 endReadsAfter(writer, timeoutNanos / 3 * 2, ReservationMode.SHARED);
@@ -347,7 +349,7 @@ public final class RegisterReservations {
 
         void renew(long priority) {
             Reservation reservation = byPriority.get(priority);
-            if (reservation != null && reservation.mode != ReservationMode.READER) {
+            if (reservation != null) {
                 reservation.endsAt = context.now() + LEASE_NANOS;
             }
         }
@@ -359,8 +361,6 @@ public final class RegisterReservations {
                 }
                 if (reservation.endsAt - context.now() > 0) {
                     scheduleExpiry(priority, reservation);
-                } else if (reservation.mode == ReservationMode.READER && !waiting.isEmpty()) {
-                    endReads(ReservationMode.READER);
                 } else {
                     release(priority);
                 }
