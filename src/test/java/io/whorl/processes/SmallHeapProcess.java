@@ -17,6 +17,7 @@ import io.whorl.api.Sets;
 import io.whorl.api.View;
 import io.whorl.api.ViewTooLargeException;
 import io.whorl.support.Waits;
+import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,6 +59,7 @@ final class SmallHeapProcess {
                 case "views" -> manyViews(directory);
                 case "view" -> viewOfDataInMemory();
                 case "bulk" -> largeBulkCalls(directory);
+                case "loader" -> loaderWithHalfOfTheHeap(directory);
                 case "buffer" -> reusedBuffer(directory);
                 default -> throw new IllegalArgumentException(arguments[0]);
             }
@@ -104,7 +106,7 @@ final class SmallHeapProcess {
 
     private static void largeBulkCalls(Path directory) {
         byte[] value = new byte[50_000];
-        List<Map<Integer, byte[]>> parts = IntStream.range(0, 10)
+        List<Map<Integer, byte[]>> parts = IntStream.range(0, 7)
                 .mapToObj(part -> IntStream.range(80 * part, 80 * part + 80)
                         .boxed()
                         .collect(Collectors.toMap(key -> key, key -> value)))
@@ -123,8 +125,44 @@ final class SmallHeapProcess {
                         .toList();
 
                 assertThat(sizes).map(CompletableFuture::join).containsOnly(80);
+
+                Map<Integer, byte[]> third =
+                        IntStream.range(0, 800).boxed().collect(Collectors.toMap(key -> key, key -> value));
+                files.putAll(third).thenCompose(done -> files.putAll(third)).join();
             }
         }
+    }
+
+    private static void loaderWithHalfOfTheHeap(Path directory) {
+        List<byte[]> held =
+                IntStream.range(0, 6_400).mapToObj(i -> new byte[10_000]).toList();
+        try (Whorl node =
+                node(directory).callbackExecutor(SmallHeapProcess::execute).start()) {
+            AsyncBucket<Integer, byte[]> files =
+                    node.bucket("files", Codec.int32(), Codec.bytes()).async();
+            loadUntilRejected(files, 200, held::get);
+            loadUntilRejected(files, 3_200, held::get);
+            loadUntilRejected(files, 5_000, key -> new byte[1]);
+        }
+        Reference.reachabilityFence(held);
+    }
+
+    /** Starts calls while none can end. The rejected call must succeed once the others have ended. */
+    private static void loadUntilRejected(AsyncBucket<Integer, byte[]> files, int keys, IntFunction<byte[]> values) {
+        Map<Integer, byte[]> batch =
+                IntStream.range(0, keys).boxed().collect(Collectors.toMap(key -> key, values::apply));
+        List<CompletableFuture<Void>> accepted = new ArrayList<>();
+        replaceDelayed(new ArrayList<>());
+        CompletableFuture<Void> call = files.putAll(batch);
+        while (!call.isDone()) {
+            accepted.add(call);
+            call = files.putAll(batch);
+        }
+        assertThatThrownBy(call::join).hasRootCauseInstanceOf(OverloadedException.class);
+
+        replaceDelayed(null).forEach(POOL::execute);
+        accepted.forEach(CompletableFuture::join);
+        files.putAll(batch).join();
     }
 
     private static void reusedBuffer(Path directory) {

@@ -37,6 +37,11 @@ class SmallHeapTest {
     }
 
     @Test
+    void bulk_calls_are_rejected_in_time_if_the_application_holds_half_of_the_heap() throws Exception {
+        run("loader");
+    }
+
+    @Test
     void bulk_calls_encode_each_argument_before_they_take_the_next() throws Exception {
         run("buffer");
     }

@@ -21,7 +21,7 @@ public final class MemoryAccount {
     public static final long RETRY_NANOS = 100_000_000L;
 
     public final HeapShare calls = new HeapShare("unfinished asynchronous calls", 4);
-    public final HeapShare bulkCalls = new HeapShare("the keys and values of unfinished asynchronous bulk calls", 2);
+    public final HeapShare bulkCalls = new HeapShare("the keys and values of unfinished asynchronous bulk calls", 4);
     public final HeapShare requests = new HeapShare("requests that are queued or in flight", 4);
     public final HeapShare results = new HeapShare("results that wait for their callbacks", 4);
     public final HeapShare responses = new HeapShare("responses that wait for the connections of clients", 4);
@@ -70,7 +70,12 @@ public final class MemoryAccount {
                 return true;
             }
             trimCaches.run();
-            return before + bytes <= heapBytes / heapDivisor && bytes <= unusedBytes();
+            return before + bytes <= maxBytes() && bytes <= unusedBytes();
+        }
+
+        /** Returns what the backlog may take if the account has room. */
+        public long maxBytes() {
+            return heapBytes / heapDivisor;
         }
 
         /** Counts memory, whatever the limit. */

@@ -16,6 +16,7 @@ public final class KeyList<K> {
     private final List<Integer> indexes = new ArrayList<>();
     private final List<byte[]> bytes = new ArrayList<>();
     private final Map<ByteKey, Integer> indexByKey = new HashMap<>();
+    private long encodedBytes;
 
     public KeyList(Encoding<K, ?> encoding) {
         this.encoding = encoding;
@@ -29,6 +30,7 @@ public final class KeyList<K> {
             bytes.add(encoded);
         }
         keys.add(key);
+        encodedBytes += encoded.length;
         indexes.add(index);
         return index;
     }
@@ -62,6 +64,11 @@ public final class KeyList<K> {
     /** Returns the number of requests, which is the number of distinct keys. */
     public int requestCount() {
         return bytes.size();
+    }
+
+    /** Returns the approximate size of the keys, which the list holds both encoded and as the caller's objects. */
+    public long heldBytes() {
+        return 2 * encodedBytes;
     }
 
     /** Returns the encoded key of a request. */

@@ -14,6 +14,7 @@ import io.whorl.core.node.request.KeyRequest.ReadRequest;
 import io.whorl.internal.bucket.BucketView;
 import io.whorl.internal.bucket.KeyList;
 import io.whorl.internal.nearcache.CachedAccess;
+import io.whorl.internal.request.BulkCharge;
 import io.whorl.internal.request.BulkSender;
 import io.whorl.internal.request.OpCompletion;
 import io.whorl.internal.request.PreparedOp;
@@ -28,12 +29,13 @@ import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Prepares the operations on many keys of a bucket. Preparing encodes and validates all keys and values, so the
- * caller's collections are not used afterwards. Nothing is sent until the operation runs.
+ * Prepares the operations on many keys of a bucket. All keys and values are encoded and validated on the calling thread before
+ * anything is sent, and the caller's collections are not used afterwards.
  */
 public final class BulkOps<K, V> {
     /** If the handle has no timeout, a call gets the node's request timeout plus this much per key. */
@@ -79,7 +81,8 @@ public final class BulkOps<K, V> {
         if (cache != null) {
             return getUncached(list, cache, timeoutNanos);
         }
-        BulkSender<ReadResult> reads = reads(list.requestCount(), list::bytes, timeoutNanos);
+        BulkSender<ReadResult> reads =
+                reads(list.requestCount(), list::bytes, timeoutNanos).holdingKeys(list.heldBytes());
         return new PerKeyOp<>(reads, () -> collectValues(list, reads::outcome));
     }
 
@@ -90,7 +93,8 @@ public final class BulkOps<K, V> {
         int[] misses = IntStream.range(0, outcomes.length)
                 .filter(index -> outcomes[index] == null)
                 .toArray();
-        BulkSender<ReadResult> reads = reads(misses.length, miss -> list.bytes(misses[miss]), timeoutNanos);
+        BulkSender<ReadResult> reads = reads(misses.length, miss -> list.bytes(misses[miss]), timeoutNanos)
+                .holdingKeys(list.heldBytes());
         return new PerKeyOp<>(reads, () -> {
             for (int miss = 0; miss < misses.length; miss++) {
                 outcomes[misses[miss]] = reads.outcome(miss);
@@ -116,14 +120,44 @@ public final class BulkOps<K, V> {
      * @param entries passes each entry to its argument, like {@link Map#forEach}
      */
     public PreparedOp<Void> putAll(Consumer<BiConsumer<K, V>> entries) {
+        return new PreparedOp<>() {
+            @Override
+            public Void await() {
+                return encodePuts(entries, bytes -> true).await();
+            }
+
+            @Override
+            public void start(OpCompletion<Void> completion) {
+                startPuts(entries, completion);
+            }
+        };
+    }
+
+    /** Charges each value as it is encoded, because the copies for a call that is then rejected could fill the heap. */
+    private void startPuts(Consumer<BiConsumer<K, V>> entries, OpCompletion<Void> completion) {
+        BulkCharge charge = new BulkCharge(view.requests().memory());
+        try {
+            PerKeyOp<Void> puts = encodePuts(entries, charge::addOrRelease);
+            puts.requests().start(charge, puts.result(), completion);
+        } catch (Throwable e) {
+            charge.release();
+            throw e;
+        }
+    }
+
+    /** @param mayKeep receives the size of each value. Once it returns false, it must keep doing so, and nothing may be sent */
+    private PerKeyOp<Void> encodePuts(Consumer<BiConsumer<K, V>> entries, LongPredicate mayKeep) {
         KeyList<K> list = new KeyList<>(view.encoding());
         List<Mutation> puts = new ArrayList<>();
         entries.accept((key, value) -> {
             int index = list.add(key);
-            if (index == puts.size()) {
-                puts.add(view.put(list.bytes(index), value));
+            Mutation put = view.put(list.bytes(index), value);
+            if (!mayKeep.test(put.value().length)) {
+                puts.clear();
+            } else if (index == puts.size()) {
+                puts.add(put);
             } else {
-                puts.set(index, view.put(list.bytes(index), value));
+                puts.set(index, put);
             }
         });
         long valueBytes = puts.stream().mapToLong(put -> put.value().length).sum();
@@ -162,7 +196,7 @@ public final class BulkOps<K, V> {
                         view.writeRequest(list.bytes(index), mutations.apply(index)),
                         view.writing(nanos),
                         callback));
-        return writes.holding(valueBytes).discardingResults();
+        return writes.holding(valueBytes).holdingKeys(list.heldBytes()).discardingResults();
     }
 
     /** Returns the timeout for all requests together. */

@@ -40,8 +40,8 @@ import java.util.function.Supplier;
 public final class BulkSender<T> {
     private static final int MAX_IN_FLIGHT = 256;
 
-    /** The approximate heap for a key and its outcome, without a value. */
-    private static final int KEY_BYTES = 128;
+    /** The approximate heap for the objects of a key, its write and its outcome, without the bytes of key and value. */
+    private static final int KEY_BYTES = 256;
 
     /** If the sender has had to wait for this long, the requests in flight have stalled. New requests avoid their node by then. */
     private static final long STALL_NANOS = PeerMonitor.SILENCE_NANOS;
@@ -95,7 +95,7 @@ public final class BulkSender<T> {
 
     private volatile long backoffEnd;
 
-    private long argumentBytes;
+    private long keyBytes;
     private boolean keepsResults = true;
 
     /** Null in a blocking call, whose memory belongs to the calling thread. */
@@ -133,9 +133,14 @@ public final class BulkSender<T> {
      * sending copies them again. Returns this sender.
      */
     public BulkSender<T> holding(long bytes) {
-        argumentBytes = bytes;
         long meanBytes = 1 + bytes / Math.max(1, outcomes.length());
         maxInFlight = (int) Math.min(MAX_IN_FLIGHT, 1 + requests.memory().minShareBytes() / meanBytes);
+        return this;
+    }
+
+    /** Declares the size of the keys that the call keeps until it ends. Returns this sender. */
+    public BulkSender<T> holdingKeys(long bytes) {
+        keyBytes = bytes;
         return this;
     }
 
@@ -201,9 +206,14 @@ public final class BulkSender<T> {
 
     /** Sends all requests from the callback executor, and builds the result there once all have completed. */
     public <R> void start(Supplier<R> result, OpCompletion<R> completion) {
+        start(new BulkCharge(requests.memory()), result, completion);
+    }
+
+    /** Like {@link #start(Supplier, OpCompletion)}, and takes over the charge for the values. A released charge rejects the call. */
+    public <R> void start(BulkCharge values, Supplier<R> result, OpCompletion<R> completion) {
         boolean entered = enter();
-        charge = new BulkCharge(requests.memory());
-        if (!charge.tryAdd((long) KEY_BYTES * outcomes.length() + argumentBytes)) {
+        charge = values;
+        if (!charge.tryAdd((long) KEY_BYTES * outcomes.length() + keyBytes)) {
             failUnsent(FailureTranslator.exception(RequestFailures.noMemory(requests.memory().bulkCalls)));
             // On this thread, because the call would otherwise wait for the executor without being charged.
             advance(result, completion, entered);
@@ -221,6 +231,11 @@ public final class BulkSender<T> {
                         translateFailures();
                         R value = result.get();
                         leave(entered);
+                        if (keepsResults) {
+                            charge.shrink(); // slow callbacks still hold their results
+                        } else {
+                            charge.release();
+                        }
                         completion.complete(value);
                         charge.release();
                     }
