@@ -39,7 +39,7 @@ final class ConvergenceWaiter {
     }
 
     void await(Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
         Duration inspectionTimeout = timeout.compareTo(MIN_INSPECTION_TIMEOUT) > 0 ? timeout : MIN_INSPECTION_TIMEOUT;
         Optional<String> difference = findDifference(inspectionTimeout);
         while (difference.isPresent()) {
@@ -108,7 +108,8 @@ final class ConvergenceWaiter {
         node.protocol().monitor().inspect(snapshots::complete);
         Map<ReplicaId, ReplicaSnapshot> replicas = new TreeMap<>();
         try {
-            for (ReplicaSnapshot snapshot : snapshots.get(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            for (ReplicaSnapshot snapshot :
+                    snapshots.get(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS)) {
                 replicas.put(snapshot.replica(), snapshot);
             }
         } catch (TimeoutException e) {

@@ -6,6 +6,7 @@ import io.whorl.core.ring.state.RebalanceProgress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Waits until the running nodes are at the same epoch and no slot move is running or pending. */
@@ -19,7 +20,7 @@ final class RebalanceWaiter {
     }
 
     void await(Duration timeout) {
-        long deadline = System.nanoTime() + timeout.toNanos();
+        long deadline = System.nanoTime() + TimeUnit.NANOSECONDS.convert(timeout);
         Optional<String> pendingWork = findPendingWork();
         while (pendingWork.isPresent()) {
             if (deadline - System.nanoTime() <= 0 || Thread.currentThread().isInterrupted()) {

@@ -37,9 +37,7 @@ final class ZoneLinks {
     }
 
     synchronized void slow(InProcessNetwork network, String first, String second, Duration latency) {
-        if (latency.isNegative()) {
-            throw new IllegalArgumentException("latency must not be negative, but was " + latency);
-        }
+        InProcessNetwork.requireValidLatency(latency);
         begin(new ZoneFault(first, second, false, (from, to) -> network.slow(from, to, latency)));
     }
 

@@ -106,10 +106,19 @@ public final class InProcessNetwork implements AutoCloseable {
 
     /** Delays everything sent from one address to the other by the given latency. The order is preserved. */
     public void slow(Address from, Address to, Duration latency) {
+        requireValidLatency(latency);
+        change(from, to, previous -> new LinkFaults(previous.cut, previous.silent, previous.loss, latency));
+    }
+
+    /** Throws {@link IllegalArgumentException} unless the latency is from zero to a year. */
+    public static void requireValidLatency(Duration latency) {
         if (latency.isNegative()) {
             throw new IllegalArgumentException("latency must not be negative, but was " + latency);
         }
-        change(from, to, previous -> new LinkFaults(previous.cut, previous.silent, previous.loss, latency));
+        if (latency.toDays() > 365) {
+            throw new IllegalArgumentException(
+                    "latency must be at most a year, but was " + latency + "; cut the link instead");
+        }
     }
 
     /**
