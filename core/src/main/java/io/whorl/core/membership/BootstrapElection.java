@@ -105,8 +105,8 @@ final class BootstrapElection {
      *     it would have yielded otherwise
      */
     boolean votesFor(NodeId other, boolean hasPersisted) {
-        boolean otherStays = hasPersisted || other.compareTo(self.id()) < 0 || !isRequester(other);
-        boolean yields = !self.address().equals(first) && !hasVotes() && otherStays;
+        boolean yields =
+                !self.address().equals(first) && !hasVotes() && (hasPersisted || other.compareTo(self.id()) < 0);
         return yields || !isCollector();
     }
 

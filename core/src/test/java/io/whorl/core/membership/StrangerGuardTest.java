@@ -16,14 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a node joins only a cluster to which its own contact points lead, whichever nodes dial it. */
 class StrangerGuardTest {
     private static final Address SERVICE = new Address("service", 1);
-    private static final int SEEDS = 8;
 
     private final Map<WorldNode, List<Address>> lookups = new HashMap<>();
-    private TestWorld world = new TestWorld(5);
+    private final TestWorld world = new TestWorld(5);
 
     @Test
     void a_new_cluster_forms_at_a_contact_point_of_an_old_one() {
@@ -124,27 +125,24 @@ class StrangerGuardTest {
         awaitCluster(1, 2);
     }
 
-    @Test
-    void nodes_bootstrap_although_their_lookups_lack_the_last_one() {
-        for (int seed = 0; seed < SEEDS; seed++) {
-            world = new TestWorld(seed);
-            startBehindName(0, 3, 0, 1);
-            startBehindName(1, 3, 0, 1);
-            startBehindName(2, 3, 0, 1, 2);
+    /** In one of the cases, the last node has the lowest id. */
+    @ParameterizedTest
+    @CsvSource({"0, 1, 2", "1, 2, 0", "2, 0, 1"})
+    void nodes_bootstrap_although_their_lookups_lack_the_last_one(int first, int second, int last) {
+        startBehindName(first, 3, first, second);
+        startBehindName(second, 3, first, second);
+        startBehindName(last, 3, first, second, last);
 
-            awaitCluster(0, 1, 2);
-        }
+        awaitCluster(0, 1, 2);
     }
 
-    @Test
-    void a_collector_yields_to_one_whose_lookup_lacks_it() {
-        for (int seed = 0; seed < SEEDS; seed++) {
-            world = new TestWorld(seed);
-            behindName(0, 1, 0, 2).start();
-            behindName(1, 1, 0, 1, 2).start();
+    @ParameterizedTest
+    @CsvSource({"0, 1", "1, 0"})
+    void a_collector_yields_to_one_whose_lookup_lacks_it(int first, int second) {
+        behindName(first, 1, first, 2).start();
+        behindName(second, 1, first, second, 2).start();
 
-            awaitCluster(0, 1);
-        }
+        awaitCluster(0, 1);
     }
 
     @Test
