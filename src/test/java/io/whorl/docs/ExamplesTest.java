@@ -1,11 +1,12 @@
 package io.whorl.docs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
-import io.whorl.api.Registers;
+import io.whorl.api.UnresolvedSiblingsException;
 import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.io.ByteArrayOutputStream;
@@ -26,12 +27,12 @@ class ExamplesTest {
     static final TestCluster cluster = TestCluster.of(3);
 
     @Test
-    void the_readme_class_prints_the_documented_cart_after_a_crash() {
-        CartExamples.add(cluster.node(0), "book");
+    void the_readme_class_prints_the_documented_list_after_a_crash() {
+        assertThat(printed(() -> Wishlist.add(cluster.node(0), "book"))).isEqualTo("[book]\n");
         cluster.crash(0);
 
-        assertThat(CartExamples.add(cluster.node(1), "pen")).isEqualTo("book pen");
-        assertThat(Repository.read("README.md")).contains("it prints `book pen`");
+        assertThat(printed(() -> Wishlist.add(cluster.node(1), "pen"))).isEqualTo("[book, pen]\n");
+        assertThat(Repository.read("README.md")).contains("it prints `[book, pen]`");
     }
 
     @Test
@@ -47,22 +48,9 @@ class ExamplesTest {
     }
 
     @Test
-    void the_readme_class_merges_siblings() {
-        assertThat(UsingExamples.siblings(UsingExamples.carts(cluster.node(0)))).hasSize(2);
-
-        assertThat(CartExamples.add(cluster.node(1), "tea")).isEqualTo("book+pen lamp tea");
-    }
-
-    @Test
-    void the_readme_examples_transfer_credit_load_a_view_and_survive_a_crash() {
-        Registers<String, Long> wallets = cluster.node(0).registers("wallets", Codec.utf8(), Codec.int64());
-        Bucket<String, String> carts = UsingExamples.carts(cluster.node(0));
-        carts.put("bob", "lamp");
-
-        ReadmeExamples.transfer(cluster.node(0), wallets);
-        assertThat(wallets.asMap()).containsOnly(Map.entry("alice", -30L), Map.entry("bob", 30L));
-        assertThat(ReadmeExamples.view(carts)).containsOnly(Map.entry("bob", "lamp"));
-        ReadmeExamples.crash(cluster, carts);
+    void the_readme_snippets_read_what_they_wrote() {
+        assertThat(printed(ReadmeExamples::putAndGet)).isEqualTo("Optional[book]\n");
+        ReadmeExamples.crash();
     }
 
     @Test
@@ -77,15 +65,33 @@ class ExamplesTest {
     }
 
     @Test
-    void siblings_are_kept_until_an_update_merges_them() {
+    void without_a_resolver_get_returns_the_newer_sibling_and_update_throws() {
         Bucket<String, String> carts = UsingExamples.carts(cluster.node(0));
-        Bucket<String, String> merging = UsingExamples.merging(carts);
 
         assertThat(UsingExamples.siblings(carts)).containsExactly("book+pen", "lamp");
-        assertThat(merging.get("alice")).contains("book+pen+lamp");
-        assertThat(UsingExamples.update(merging)).isEqualTo("book+pen+lamp+chalk");
+        assertThat(carts.get("alice")).contains("book+pen");
+        assertThatThrownBy(() -> carts.update("alice", old -> "tea")).isInstanceOf(UnresolvedSiblingsException.class);
+    }
+
+    @Test
+    void an_update_merges_siblings_with_the_resolver() {
+        Bucket<String, Long> scores = cluster.node(0).bucket("scores", Codec.utf8(), Codec.int64());
+        var absent = scores.fetch("alice").context();
+        scores.put("alice", 90L, absent);
+        scores.put("alice", 50L, absent);
+        assertThat(scores.fetch("alice").values()).hasSize(2);
+
+        assertThat(UsingExamples.recordScore(cluster.node(0), 70)).isEqualTo(90);
+        assertThat(scores.fetch("alice").values()).containsExactly(90L);
+    }
+
+    @Test
+    void compute_deletes_a_blank_cart_and_creates_an_absent_one() {
+        Bucket<String, String> carts = UsingExamples.carts(cluster.node(0));
+        carts.put("alice", " ");
+
         assertThat(UsingExamples.compute(carts)).isEqualTo("welcome gift");
-        assertThat(carts.fetch("alice").values()).containsExactly("book+pen+lamp+chalk");
+        assertThat(carts.get("alice")).isEmpty();
     }
 
     @Test
@@ -104,15 +110,16 @@ class ExamplesTest {
 
     @Test
     void every_node_can_create_the_same_bucket_at_startup() {
-        UsingExamples.sessions(cluster.node(0)).put("s-17", new byte[] {1});
+        UsingExamples.devices(cluster.node(0)).put("d-17", new byte[] {1});
 
-        assertThat(UsingExamples.getAsync(UsingExamples.sessions(cluster.node(1))))
+        assertThat(UsingExamples.getAsync(UsingExamples.devices(cluster.node(1))))
                 .hasValueSatisfying(bytes -> assertThat(bytes).containsExactly(1));
     }
 
     @Test
     void a_touch_finds_a_value_that_has_not_expired() {
-        assertThat(UsingExamples.putAndTouch(UsingExamples.sessions(cluster.node(0)), new byte[1]))
+        assertThat(UsingExamples.putAndTouch(
+                        cluster.node(0).bucket("sessions", Codec.utf8(), Codec.bytes()), new byte[1]))
                 .isTrue();
     }
 

@@ -15,6 +15,7 @@ import io.whorl.api.Versioned;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.LocalDate;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,15 +43,15 @@ final class UsingExamples {
         return carts;
     }
 
-    static Bucket<String, byte[]> sessions(Whorl node) {
+    static Bucket<String, byte[]> devices(Whorl node) {
         node.createBucket(
-                "sessions",
+                "devices",
                 BucketOptions.builder()
                         .replicas(3)
                         .conflicts(Conflicts.LAST_WRITE_WINS)
                         .durability(Durability.FSYNC)
                         .build());
-        return node.bucket("sessions", Codec.utf8(), Codec.bytes());
+        return node.bucket("devices", Codec.utf8(), Codec.bytes());
     }
 
     static boolean putAndTouch(Bucket<String, byte[]> sessions, byte[] session) {
@@ -120,8 +121,8 @@ final class UsingExamples {
         return dates;
     }
 
-    static Optional<byte[]> getAsync(Bucket<String, byte[]> sessions) {
-        CompletableFuture<Optional<byte[]>> future = sessions.async().get("s-17");
+    static Optional<byte[]> getAsync(Bucket<String, byte[]> devices) {
+        CompletableFuture<Optional<byte[]>> future = devices.async().get("d-17");
         return future.join();
     }
 
@@ -143,14 +144,11 @@ final class UsingExamples {
         return values;
     }
 
-    static Bucket<String, String> merging(Bucket<String, String> carts) {
-        Bucket<String, String> merging = carts.resolvedBy(siblings -> String.join("+", siblings));
-        return merging;
-    }
-
-    static String update(Bucket<String, String> merging) {
-        String updated = merging.update("alice", old -> old.orElse("") + "+chalk");
-        return updated;
+    static long recordScore(Whorl node, long score) {
+        Bucket<String, Long> scores =
+                node.bucket("scores", Codec.utf8(), Codec.int64()).resolvedBy(Collections::max);
+        long best = scores.update("alice", old -> Math.max(old.orElse(0L), score));
+        return best;
     }
 
     static String compute(Bucket<String, String> carts) {

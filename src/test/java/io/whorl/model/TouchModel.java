@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Models touches that race with a delete, with N=3 and W=2. See "Touch" in docs/internals/replication.md.
+ * Models touches that race with a delete, with N=3 and W=2. See "Touch" in docs/internals/features.md.
  *
  * <p>A touch writes a copy of a value under a new dot, so a concurrent delete has not seen the copy. All values in this
  * model are copies of one original. Each request proceeds in rounds. In a round, the coordinator stores an event, and

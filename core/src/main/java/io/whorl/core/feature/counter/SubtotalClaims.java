@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  *       their deletes together remove a sum of zero.
  * </ul>
  *
- * <p>If a claim fails, a later add claims again. Confined to the shard's lane. See docs/internals/replication.md, "Abandoned
+ * <p>If a claim fails, a later add claims again. Confined to the shard's lane. See docs/internals/features.md, "Abandoned
  * subtotals".
  */
 public final class SubtotalClaims {

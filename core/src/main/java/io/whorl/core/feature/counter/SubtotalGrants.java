@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /**
  * Responds to {@link SubtotalClaims}, and keeps what a grant promises: that no write will arrive which continues a granted
  * subtotal. Such a write would count beside the carry. It can exist although no replica has it, if its coordinator has sent
- * it and then lost it. Confined to the shard's lane. See docs/internals/replication.md, "Abandoned subtotals".
+ * it and then lost it. Confined to the shard's lane. See docs/internals/features.md, "Abandoned subtotals".
  */
 public final class SubtotalGrants {
     private final ShardContext shard;

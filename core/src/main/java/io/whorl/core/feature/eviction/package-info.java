@@ -17,6 +17,6 @@
  *   <li>A node keeps its bound without any other node. Two nodes may then evict the same value, which is harmless.
  * </ul>
  *
- * <p>See docs/internals/replication.md, "Eviction".
+ * <p>See docs/internals/features.md, "Eviction".
  */
 package io.whorl.core.feature.eviction;

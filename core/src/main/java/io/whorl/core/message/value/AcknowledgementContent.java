@@ -2,7 +2,7 @@ package io.whorl.core.message.value;
 
 /**
  * The record that a replica returns when it acknowledges a {@code ReplicaMessage.Replicate}. The ordinals are
- * sent on the wire. See docs/internals/replication.md, "Touch".
+ * sent on the wire. See docs/internals/features.md, "Touch".
  */
 public enum AcknowledgementContent {
     /** No record. */
