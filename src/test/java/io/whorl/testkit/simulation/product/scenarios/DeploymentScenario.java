@@ -129,6 +129,7 @@ public final class DeploymentScenario implements Scenario {
     private SplitMixRandom random;
     private SimulatedCluster cluster;
     private Orchestrator platform;
+    private boolean hasPausedFollowers;
     private boolean hasFaults;
     private boolean haveFaultsEnded;
 
@@ -154,6 +155,7 @@ public final class DeploymentScenario implements Scenario {
         List<DeploymentStep> steps =
                 Stream.generate(() -> plan.pick(possible)).limit(STEPS).toList();
         int size = plan.pick(steps.get(0).scalesDown() ? List.of(5, 6, 8) : List.of(3, 3, 4, 5));
+        hasPausedFollowers = world.random("followers").chance(0.3);
         deploy(world, drawSetup(plan, kind, size), faults, steps);
     }
 
@@ -173,6 +175,11 @@ public final class DeploymentScenario implements Scenario {
                 plan.chance(0.5));
     }
 
+    DeploymentScenario withPausedFollowers() {
+        hasPausedFollowers = true;
+        return this;
+    }
+
     void deploy(World world, DeploymentSetup setup, Set<FaultClass> faults, List<DeploymentStep> steps)
             throws InterruptedException {
         this.world = world;
@@ -182,7 +189,7 @@ public final class DeploymentScenario implements Scenario {
         LOG.info("Taking the steps {} with {}", steps, setup);
         cluster = world.cluster("simulated")
                 .nodes(setup.size())
-                .options(setup::configure)
+                .options(config -> setup.configure(hasPausedFollowers ? PausedFollowers.configure(config) : config))
                 .without(Stream.of(FaultClass.values())
                         .filter(fault -> !faults.contains(fault))
                         .toList())
@@ -191,6 +198,7 @@ public final class DeploymentScenario implements Scenario {
         if (setup.reusesAddresses()) {
             platform.reuseAddresses();
         }
+        Optional<PausedFollowers> followers = hasPausedFollowers ? Optional.of(pauseFollowers()) : Optional.empty();
         DeploymentLoad load = startLoad();
         cluster.beginFaults();
         // Faults that follow each other closely may hold a deployment up for as long as they last.
@@ -214,6 +222,15 @@ public final class DeploymentScenario implements Scenario {
         load.stop();
         cluster.settle();
         load.checkFinal(cluster.anyNode());
+        followers.ifPresent(PausedFollowers::checkFinal);
+    }
+
+    private PausedFollowers pauseFollowers() throws InterruptedException {
+        PausedFollowers followers = new PausedFollowers(world, cluster);
+        take(DeploymentStep.OLD_FIRST);
+        platform.awaitStable();
+        followers.awaitRetirement();
+        return followers;
     }
 
     private void endFaults() {

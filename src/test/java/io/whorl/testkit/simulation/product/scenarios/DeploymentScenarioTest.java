@@ -6,6 +6,7 @@ import io.whorl.testkit.simulation.product.scenarios.DeploymentScenario.Deployme
 import io.whorl.testkit.simulation.product.scenarios.DeploymentScenario.InstanceKind;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,15 @@ class DeploymentScenarioTest {
     @EnumSource(names = {"NEW_FIRST", "OLD_FIRST"})
     void instances_without_a_directory_are_replaced_without_the_option(DeploymentStep step) {
         deploy(InstanceKind.PLAIN_IN_MEMORY, 3, step, 4);
+    }
+
+    @Test
+    void a_paused_subscriber_and_a_paused_mirror_resume_after_all_instances_were_replaced() {
+        DeploymentSetup setup =
+                new DeploymentSetup(InstanceKind.EPHEMERAL_ON_DISK, 3, LEAVE_TIMEOUT, LEAVE_TIMEOUT, 2, PRE_STOP, true);
+        VirtualTime.run(world -> new DeploymentScenario()
+                .withPausedFollowers()
+                .deploy(world, setup, Set.of(), List.of(DeploymentStep.ROLLOUT_WITH_DEFAULT_STRATEGY)));
     }
 
     private static void deploy(InstanceKind kind, int size, DeploymentStep step, int times) {
