@@ -196,7 +196,7 @@ class MovedChangesTest extends FollowerFixture {
     @Test
     void a_move_ends_without_the_log_if_the_source_answers_with_records_like_an_older_version() {
         WorldNode leaving = replaceUntilLog();
-        answerEach(
+        answerOnce(
                 leaving,
                 request -> new TransferMessage.StreamResponse(
                         request.request(),
@@ -212,7 +212,7 @@ class MovedChangesTest extends FollowerFixture {
     @Test
     void a_move_ends_without_the_log_if_the_source_has_pruned_it() {
         WorldNode leaving = replaceUntilLog();
-        answerEach(
+        answerOnce(
                 leaving,
                 request -> new TransferMessage.StreamResponse(
                         request.request(),
@@ -228,20 +228,16 @@ class MovedChangesTest extends FollowerFixture {
     @Test
     void a_move_ends_without_the_log_if_the_source_cannot_read_it() {
         WorldNode leaving = replaceUntilLog();
-        answerEach(leaving, request -> request.reject(RejectionReason.IN_DOUBT, "quarantined"));
+        answerOnce(leaving, request -> request.reject(RejectionReason.IN_DOUBT, "quarantined"));
     }
 
-    /** Answers the held requests until the node has left, and checks that the new replica has the records alone. */
-    private void answerEach(WorldNode leaving, Function<TransferMessage.Stream, Message> response) {
-        world.until(() -> {
-            while (!world.held.isEmpty()) {
-                SentMessage sent = world.held.remove(0);
-                Envelope request = sent.envelope();
-                sent.from().receive(sent.to(), new Envelope(0, request.epoch(), response.apply((TransferMessage.Stream)
-                        request.message())));
-            }
-            return !isMember(leaving);
-        });
+    /** Answers the held request, and checks that the move ends with the records alone. */
+    private void answerOnce(WorldNode leaving, Function<TransferMessage.Stream, Message> response) {
+        SentMessage sent = world.held.get(0);
+        Envelope request = sent.envelope();
+        Message message = response.apply((TransferMessage.Stream) request.message());
+        sent.from().receive(sent.to(), new Envelope(0, request.epoch(), message));
+        awaitGone(leaving);
         assertThat(logged(c).size()).isZero();
         assertThat(c.replicas().get(0).records()).hasSize(1);
     }
