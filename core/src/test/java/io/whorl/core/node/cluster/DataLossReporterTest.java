@@ -62,7 +62,7 @@ class DataLossReporterTest {
                 message.is(DataMessage.KnownLosses.class) && message.from() != joiner && message.to() != joiner;
         start(absent);
         world.run(10_000);
-        assertThat(losses(joiner)).isEmpty();
+        assertThat(joiner.events).noneMatch(NodeEvent.DataLost.class::isInstance);
         assertThat(losses(absent)).isEmpty();
     }
 
