@@ -42,7 +42,8 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>A leaving node that is silent for three minutes has ended. In the model, no silence lasts that long.
- *   <li>If a third node joins while one of two is silent, the silent one has no write alone. Registers do not need this.
+ *   <li>If a third node joins while one of two is silent, the silent one has no write alone. If it returns, a request for its
+ *       removal expires before the next fault. Registers do not need this.
  *   <li>Two replica nodes that are left after one fault repair each other before the next. Registers do not need this either.
  * </ul>
  *
@@ -95,6 +96,9 @@ record RemovalModel(int founders, boolean registers, int maxJoins, int maxLeaves
         for (NodeId node : state.silent) {
             RemovalModelState next = state.copy();
             next.silent.remove(node);
+            if (!registers && state.slots().readSlotCount() == 2) {
+                next.requests.remove(node);
+            }
             sink.add(() -> node + " returns", next);
         }
         List<NodeId> voters = state.cluster.voters().stream()

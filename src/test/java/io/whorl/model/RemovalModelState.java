@@ -2,9 +2,10 @@ package io.whorl.model;
 
 import io.whorl.core.feature.register.RegisterSlots;
 import io.whorl.core.ring.Layout;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.Move;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
-import io.whorl.core.ring.Ring;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.RegisterWitness;
 import io.whorl.core.ring.state.Safeguard;
@@ -16,7 +17,7 @@ import java.util.TreeSet;
 
 /**
  * A state of the {@link RemovalModel}: the real cluster state of one partition and one bucket, and where one acknowledged write
- * is. A transition changes a {@link #copy}. States that differ only in their epochs are equal.
+ * is. A transition changes a {@link #copy}. States that differ only in their epochs or in the names of the nodes are equal.
  */
 final class RemovalModelState {
     ClusterState cluster;
@@ -94,25 +95,34 @@ final class RemovalModelState {
 
     private List<Object> key() {
         if (key == null) {
-            Layout layout = cluster.layout();
             key = List.of(
-                    cluster.members(),
-                    cluster.voters(),
-                    layout.ring().preferenceLists(),
-                    layout.target().map(Ring::preferenceLists),
-                    layout.move(0).map(move -> List.of(move.phase(), move.outgoing(), move.incoming())),
-                    List.copyOf(silent),
-                    List.copyOf(ended),
+                    cluster.members().stream().map(this::describe).sorted().toList(),
+                    cluster.layout().move(0).map(Move::phase),
                     copies.isEmpty(),
-                    cluster.unremovedIds().stream().filter(copies::contains).toList(),
-                    cluster.unremovedIds().stream().filter(this::isWitness).toList(),
-                    requests,
                     isWriteAfterCopy,
                     joins,
                     leaves,
                     faults);
         }
         return key;
+    }
+
+    /** Describes everything about a member except its name. */
+    private String describe(Member member) {
+        NodeId node = member.id();
+        Layout layout = cluster.layout();
+        return List.of(
+                        member.status(),
+                        cluster.voters().contains(node),
+                        layout.ring().preferenceList(0).indexOf(node),
+                        layout.target().orElse(layout.ring()).preferenceList(0).indexOf(node),
+                        layout.move(0).filter(move -> move.involves(node)).isPresent(),
+                        silent.contains(node),
+                        ended.contains(node),
+                        copies.contains(node) && member.status() != Member.MembershipStatus.REMOVED,
+                        isWitness(node),
+                        String.valueOf(requests.get(node)))
+                .toString();
     }
 
     @Override

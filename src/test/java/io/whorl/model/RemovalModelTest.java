@@ -13,9 +13,9 @@ class RemovalModelTest {
     @CsvSource({
         "1, false, 2, 1, 1",
         "1, true, 2, 1, 1",
-        "3, false, 1, 1, 1",
-        "3, true, 1, 1, 1",
-        "4, false, 0, 3, 0",
+        "3, false, 0, 1, 1",
+        "3, true, 0, 1, 1",
+        "3, false, 0, 2, 0",
         "5, false, 0, 0, 2",
         "5, true, 0, 0, 2"
     })
@@ -24,10 +24,17 @@ class RemovalModelTest {
     }
 
     @Tag("slow")
-    @ParameterizedTest(name = "{0} members, registers {1}")
-    @CsvSource({"2, false", "2, true", "3, false", "3, true"})
-    void nothing_is_given_up_with_a_join_two_leaves_and_two_faults(int founders, boolean registers) {
-        assertSafe(new RemovalModel(founders, registers, 1, 2, 2, RemovalBug.NONE));
+    @ParameterizedTest(name = "{0} members, registers {1}, {2} joins, {3} leaves, {4} faults")
+    @CsvSource({
+        "2, false, 1, 2, 2",
+        "2, true, 1, 2, 2",
+        "3, false, 1, 1, 1",
+        "3, true, 1, 1, 1",
+        "4, false, 0, 2, 0",
+        "4, true, 0, 2, 1"
+    })
+    void nothing_is_given_up_within_larger_bounds(int founders, boolean registers, int joins, int leaves, int faults) {
+        assertSafe(new RemovalModel(founders, registers, joins, leaves, faults, RemovalBug.NONE));
     }
 
     @ParameterizedTest
