@@ -42,8 +42,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  *   <li>A leaving node that is silent for three minutes has ended. In the model, no silence lasts that long.
- *   <li>If a third node joins while one of two is silent, the silent one has no write alone. If it returns, a request for its
- *       removal expires before the next fault. Registers do not need this.
+ *   <li>If a third node joins while one of two is silent, the silent one has no write alone. Registers do not need this.
  *   <li>Two replica nodes that are left after one fault repair each other before the next. Registers do not need this either.
  * </ul>
  *
@@ -96,9 +95,7 @@ record RemovalModel(int founders, boolean registers, int maxJoins, int maxLeaves
         for (NodeId node : state.silent) {
             RemovalModelState next = state.copy();
             next.silent.remove(node);
-            if (!registers && state.slots().readSlotCount() == 2) {
-                next.requests.remove(node);
-            }
+
             sink.add(() -> node + " returns", next);
         }
         List<NodeId> voters = state.cluster.voters().stream()
@@ -267,7 +264,11 @@ record RemovalModel(int founders, boolean registers, int maxJoins, int maxLeaves
 
     private void requestRemoval(RemovalModelState state, MemberFacts facts, TransitionSink<RemovalModelState> sink) {
         List<MemberFacts> views = new ArrayList<>(List.of(facts));
-        if (facts.presence() != Presence.UNREACHABLE || state.cluster.has(facts.member(), MembershipStatus.LEAVING)) {
+        // A request expires within seconds, so none from before a member's end is left a minute after it.
+        boolean mayBeOverdue = facts.presence() == Presence.CLOSED
+                ? state.requests.isEmpty()
+                : facts.presence() == Presence.DEAD || state.cluster.has(facts.member(), MembershipStatus.LEAVING);
+        if (mayBeOverdue) {
             Occasion occasion = bug == RemovalBug.OVERDUE_NEEDS_ONE_REPLICA && facts.presence() == Presence.DEAD
                     ? Occasion.REMOVE_AFTER
                     : Occasion.ABSENCE;

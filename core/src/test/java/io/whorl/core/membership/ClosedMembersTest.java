@@ -142,7 +142,7 @@ class ClosedMembersTest {
     }
 
     @Test
-    void a_closed_member_for_which_a_restarted_one_waits_in_vain_is_removed() {
+    void a_closed_member_that_holds_up_the_rebuild_of_a_restarted_one_is_removed() {
         start(5);
         List<WorldNode> closed = List.copyOf(running.subList(3, 5));
         closed.forEach(this::close);
@@ -150,10 +150,10 @@ class ClosedMembersTest {
 
         closed.get(0).start();
         running.add(closed.get(0));
-        world.run(50_000);
-        assertThat(state().removed()).hasSize(1);
+        world.run(3_000);
 
-        world.run(40_000);
+        assertThat(state().removed()).hasSize(2);
+        world.until(() -> RebalanceProgress.isStable(state()));
         assertServedByRunningNodes();
     }
 

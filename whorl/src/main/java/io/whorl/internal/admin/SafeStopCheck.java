@@ -106,11 +106,21 @@ public final class SafeStopCheck {
                 return blockedBy(describeAbsence(member, state));
             }
         }
-        if (!RebalanceProgress.isStable(state)) {
+        if (!haveMovesEnded(state)) {
             return blockedBy(RebalanceProgress.slotsLeft(state) + " slots are left to move, and "
                     + state.layout().formerReplicas().size() + " former replicas to drop");
         }
         return checkReports(state);
+    }
+
+    /** An ephemeral member that has handed over its data may stay for as long as its application takes to shut down. */
+    private boolean haveMovesEnded(ClusterState state) {
+        return !state.layout().hasMovesLeft()
+                && state.layout().formerReplicas().isEmpty()
+                && state.members().stream()
+                        .allMatch(member -> member.status() == Member.MembershipStatus.ACTIVE
+                                || (node.isEphemeral(member.id())
+                                        && !member.id().equals(node.id())));
     }
 
     private String describeAbsence(Member absent, ClusterState state) {

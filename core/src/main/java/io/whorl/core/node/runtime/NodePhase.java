@@ -48,8 +48,9 @@ public enum NodePhase {
             case OPENING -> false;
             case JOINING -> this == OPENING;
             case MEMBER -> this == JOINING;
-            case LEAVING -> this == MEMBER;
-            case HANDING_OVER -> isOneOf(JOINING, MEMBER, LEAVING);
+            // An explicit leave does not wait for the close, because its caller may be holding that up.
+            case LEAVING -> isOneOf(MEMBER, HANDING_OVER);
+            case HANDING_OVER -> isOneOf(JOINING, MEMBER);
             // From WINDING_DOWN, if a member on which the node has relied disappears.
             case CLOSING -> isOneOf(JOINING, MEMBER, LEAVING, HANDING_OVER, WINDING_DOWN);
             case WINDING_DOWN -> this == CLOSING;

@@ -95,7 +95,9 @@ public final class RemovalRule {
             return isOverdue ? overdue(reason, Safeguard.KEYS) : due(reason, Safeguard.WRITES);
         }
         if (isLeaving && facts.absentNanos() >= MAX_SILENT_LEAVE_NANOS) {
-            return overdue("has ended while it was leaving", Safeguard.KEYS);
+            return facts.medium() == Medium.MEMORY
+                    ? DATA_IS_GONE
+                    : overdue("has ended while it was leaving", Safeguard.KEYS);
         }
         if (isLeaving && facts.presence() == Presence.UNREACHABLE) {
             return dueStrictly("has disappeared while it was leaving");
@@ -128,14 +130,14 @@ public final class RemovalRule {
 
     /**
      * Keeps the member, which is probably about to restart too: its share might not fit on the nodes that are back already. It
-     * is given up only when a rebuild has waited for it in vain.
+     * is given up only if a rebuild waits for it, because the next restart would otherwise find a single copy.
      */
     private RemovalVerdict onOtherRestarted() {
         boolean holdsUpRebuild = state.layout().moves().stream()
                 .anyMatch(move -> state.affectedBuckets(move).stream()
                         .anyMatch(
                                 bucket -> state.slots(bucket, move.partition()).isWriter(facts.member())));
-        return facts.hasLostData() && facts.absentNanos() >= MAX_DOWNTIME_NANOS && holdsUpRebuild ? DATA_IS_GONE : WAIT;
+        return facts.hasLostData() && holdsUpRebuild ? DATA_IS_GONE : WAIT;
     }
 
     private RemovalVerdict onOwnEnd() {

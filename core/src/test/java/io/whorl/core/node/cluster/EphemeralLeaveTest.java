@@ -85,7 +85,7 @@ class EphemeralLeaveTest {
         stallMoves();
 
         close(1);
-        world.run(330_000);
+        world.run(21 * 60_000);
 
         assertThat(outcomes.get(nodes.get(1)).orElseThrow()).contains("slots are left to move");
     }
@@ -151,6 +151,37 @@ class EphemeralLeaveTest {
                 .singleElement()
                 .asString()
                 .contains(node.id().toString(), "has left");
+    }
+
+    @Test
+    void a_node_that_has_begun_its_handover_leaves_if_the_application_asks_for_that() {
+        start(4);
+        WorldNode node = nodes.get(3);
+        node.node.beginHandover();
+        world.run(100);
+
+        node.change(new ClusterChange.Leave(node.id()));
+        world.run(30_000);
+
+        assertThat(node.node.monitor().phase()).isEqualTo(NodePhase.LEFT);
+    }
+
+    @Test
+    void a_leaving_node_waits_for_the_removal_of_others_that_were_killed_while_leaving() {
+        start(5);
+        stallMoves();
+        close(2, 3, 4);
+        world.run(2_000);
+
+        nodes.get(3).kill();
+        nodes.get(4).kill();
+        nodes = nodes.subList(0, 3);
+        world.run(170_000);
+        assertThat(outcomes).isEmpty();
+
+        world.loses = message -> false;
+        world.run(30_000);
+        assertAllKeysRemainOn(2);
     }
 
     @ParameterizedTest

@@ -115,6 +115,17 @@ class RemovalRuleTest {
     }
 
     @Test
+    void members_without_directories_that_have_ended_while_leaving_do_not_keep_each_other() {
+        start(5, REGISTERS);
+        medium = Medium.MEMORY;
+        leave(MEMBER);
+        responsive.remove(OTHER);
+
+        assertThat(objection(Occasion.ABSENCE, Presence.DEAD, 179)).contains("majority");
+        assertThat(decide(Occasion.ABSENCE, Presence.DEAD, 180).isPermitted()).isTrue();
+    }
+
+    @Test
     void an_unknown_member_is_taken_to_be_like_the_node_at_its_address() {
         start(3, BucketOptions.builder().replicas(1).build());
         medium = Medium.UNKNOWN;

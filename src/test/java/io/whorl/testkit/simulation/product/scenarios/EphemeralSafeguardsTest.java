@@ -350,6 +350,20 @@ class EphemeralSafeguardsTest {
         });
     }
 
+    @Test
+    void an_instance_that_has_handed_over_its_data_and_still_runs_does_not_hold_up_the_next_one() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config);
+            cluster.node(0).beginHandover();
+
+            cluster.node(platform.start().index()).awaitReady();
+
+            assertThat(state().ring().nodes())
+                    .hasSize(3)
+                    .doesNotContain(platform.oldest().id());
+        });
+    }
+
     private void start(World world, int replicas, UnaryOperator<Config> change) throws InterruptedException {
         cluster = world.cluster("simulated")
                 .options(config -> change.apply(config.with(NodeOptions.ZONE, "")
