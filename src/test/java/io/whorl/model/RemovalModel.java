@@ -358,7 +358,7 @@ record RemovalModel(int founders, boolean registers, int maxJoins, int maxLeaves
                 0,
                 true,
                 Medium.DISK,
-                new MemberFacts.Observer(running, true, false, isWitness));
+                new MemberFacts.Observer(running, List.of(), true, false, isWitness));
     }
 
     private static Member member(int number) {

@@ -303,7 +303,11 @@ final class TestClusterNode {
         /** Shortens the intervals of repair, bootstrap and slot moves, because tests wait for them. */
         @Override
         public Config tune(Config options) {
-            return options.withNanos(NodeOptions.DISCOVERY_INTERVAL, 5 * MILLISECOND)
+            // Only an ephemeral node waits for its moves when it starts and stops.
+            Config paced = options.get(NodeOptions.EPHEMERAL)
+                    ? options.withNanos(NodeOptions.MOVE_TICK, 4 * MILLISECOND)
+                    : options;
+            return paced.withNanos(NodeOptions.DISCOVERY_INTERVAL, 5 * MILLISECOND)
                     .withNanos(NodeOptions.EXCLUDE_AFTER, 500 * MILLISECOND)
                     .withNanos(NodeOptions.REPAIR_INTERVAL, 50 * MILLISECOND)
                     .withNanos(NodeOptions.SYNC_INTERVAL, 20 * MILLISECOND);

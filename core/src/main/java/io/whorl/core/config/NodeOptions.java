@@ -59,6 +59,9 @@ public final class NodeOptions {
     public static final ConfigOption<Duration> DISCOVERY_INTERVAL =
             duration("discoveryInterval", Duration.ofMillis(50));
 
+    /** How often a move checks its conditions. The other polls of a join and of a leave are multiples of this. */
+    public static final ConfigOption<Duration> MOVE_TICK = duration("moveTick", Duration.ofMillis(50));
+
     /**
      * How long a start may wait at most for nodes that it can do without. The host derives it from the start timeout, so that
      * such a wait does not fail the start.

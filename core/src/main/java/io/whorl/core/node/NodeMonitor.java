@@ -89,6 +89,11 @@ public final class NodeMonitor {
         opened = previousShutdown;
     }
 
+    /** See {@link NodeOptions#MOVE_TICK}. */
+    public long moveTickNanos() {
+        return context.options().nanos(NodeOptions.MOVE_TICK);
+    }
+
     public NodePhase phase() {
         return context.lifecycle().phase();
     }

@@ -316,7 +316,7 @@ final class GossipModel {
                     0,
                     false,
                     MemberFacts.Medium.DISK,
-                    new MemberFacts.Observer(responsive, false, false, false));
+                    new MemberFacts.Observer(responsive, List.of(), false, false, false));
         }
 
         @Override

@@ -27,7 +27,7 @@ public final class SafeStopCheck {
     private static final long MAX_POLL_NANOS = 2_000_000_000L;
 
     /** Applies while the check sends no messages. */
-    private static final long MAX_LOCAL_POLL_NANOS = 500_000_000L;
+    private static final int MAX_LOCAL_POLL_TICKS = 10;
     /**
      * A member of an older version never responds. After this many retries the check relies on what this node knows of
      * it.
@@ -92,7 +92,7 @@ public final class SafeStopCheck {
             loggedReason = reason;
             LOG.info("node {}: no other node should be stopped yet, since {}", node.id(), reason);
         }
-        long maxDelayNanos = requestId == 0 ? MAX_LOCAL_POLL_NANOS : MAX_POLL_NANOS;
+        long maxDelayNanos = requestId == 0 ? MAX_LOCAL_POLL_TICKS * node.moveTickNanos() : MAX_POLL_NANOS;
         lane.schedule(delayNanos, () -> poll(Math.min(maxDelayNanos, delayNanos + delayNanos / 2)));
     }
 

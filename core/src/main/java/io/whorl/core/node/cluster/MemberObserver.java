@@ -18,7 +18,9 @@ import io.whorl.core.ring.state.RegisterWitness;
 import io.whorl.core.spi.StorageFailure;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** Collects the {@link MemberFacts} from the parts of this node, and decides nothing. Runs on the cluster lane. */
@@ -35,6 +37,7 @@ final class MemberObserver {
     private final DowntimeTracker deaths;
 
     private final Map<NodeId, Long> absentSince = new TreeMap<>();
+    private final Set<NodeId> newcomers = new TreeSet<>();
 
     /** The ephemeral members as they are stored, for those that do not connect after a restart of this node. */
     private List<NodeId> remembered;
@@ -65,6 +68,7 @@ final class MemberObserver {
                 members()
                         .filter(other -> membership.isResponsive(other) && !connections.hasSentGoodbye(other))
                         .toList(),
+                List.copyOf(newcomers),
                 membership.isEphemeral(),
                 !hints.isHandedOver(),
                 witness.wasInEveryMajority());
@@ -89,6 +93,11 @@ final class MemberObserver {
 
     void beforeStateChange(ClusterState newer) {
         witness = witness.after(newer, context.id());
+        context.state()
+                .ifPresent(known -> newer.memberIds().stream()
+                        .filter(member -> known.member(member).isEmpty())
+                        .forEach(newcomers::add));
+        newcomers.retainAll(newer.layout().hasMovesLeft() ? newer.unremovedIds() : List.of());
     }
 
     /** Updates which members are dead, and since when each has been absent. */

@@ -50,7 +50,7 @@ final class MoveProposer implements MoveReports {
      */
     private static final long DROPPED_INTERVAL_NANOS = 10 * SECOND;
 
-    private static final long LEAVING_POLL_NANOS = SECOND / 5;
+    private static final int LEAVING_POLL_TICKS = 4;
     private static final long TIMEOUT_NANOS = 5 * SECOND;
     private static final Backoff BACKOFF = Backoff.ofMillis(100, 3_200);
 
@@ -156,7 +156,7 @@ final class MoveProposer implements MoveReports {
         Optional<ClusterChange> next = revocation.or(() -> nextChange(state));
         if (next.isEmpty() && isLeaving()) {
             // Poll, because no new epoch signals that the last hint has been handed off.
-            scheduleStep(LEAVING_POLL_NANOS);
+            scheduleStep(LEAVING_POLL_TICKS * context.options().nanos(NodeOptions.MOVE_TICK));
         }
         next.ifPresent(change -> {
             inFlight = true;

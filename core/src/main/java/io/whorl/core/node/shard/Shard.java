@@ -220,7 +220,14 @@ public final class Shard {
                 new RegisterHost(nodeContext, context, ownsPartition, registersOfPartition, random.fork("registers"));
         statusReporter = new LaneStatusReporter(index, replicas, antiEntropy, sweeps, registers.service(), gauges);
         SlotMover.TransferServices transferServices = new SlotMover.TransferServices(
-                replicas, antiEntropy, recovery, stops, roster::erase, registers::areSettled, cluster.moves());
+                replicas,
+                antiEntropy,
+                recovery,
+                stops,
+                roster::erase,
+                registers::areSettled,
+                cluster.moves(),
+                options.nanos(NodeOptions.MOVE_TICK));
         transfers = new SlotMover(context, transferServices, ownsPartition, options.nanos(NodeOptions.EXCLUDE_AFTER));
         handover =
                 new HintDispatcher(context, hints, requestIds, options.get(NodeOptions.HINTS), random.fork("handover"));

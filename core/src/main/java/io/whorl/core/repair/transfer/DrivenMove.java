@@ -78,7 +78,7 @@ final class DrivenMove {
         this.bugs = shard.bugs();
         this.services = services;
         this.move = move;
-        this.queries = new SeenSetQueries(shard, move.partition(), slotsEpoch);
+        this.queries = new SeenSetQueries(shard, move.partition(), slotsEpoch, services.tickNanos());
         this.zones = new ZoneHandover(shard, move, queries);
         this.excludeAfter = excludeAfter;
         this.since = shard.now();

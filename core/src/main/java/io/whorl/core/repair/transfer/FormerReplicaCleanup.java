@@ -29,7 +29,7 @@ final class FormerReplicaCleanup {
         this.shard = shard;
         this.services = services;
         this.partition = partition;
-        this.queries = new SeenSetQueries(shard, partition, slotsEpoch);
+        this.queries = new SeenSetQueries(shard, partition, slotsEpoch, services.tickNanos());
     }
 
     /** Returns true if this cleanup is based on the slot change of the given epoch. */

@@ -13,19 +13,21 @@ import java.util.TreeMap;
  * change.
  */
 final class SeenSetQueries {
-    private static final long RETRY_NANOS = 300_000_000L;
+    private static final int RETRY_TICKS = 6;
     private static final long REFRESH_NANOS = 3_000_000_000L;
 
     private final ReplicaContext shard;
     private final int partition;
     private final long slotsEpoch;
+    private final long retryNanos;
     private final Map<NodeId, Long> sentAt = new TreeMap<>();
     private final Map<NodeId, MoveMessage.SeenSetsResponse> responses = new TreeMap<>();
 
-    SeenSetQueries(ReplicaContext shard, int partition, long slotsEpoch) {
+    SeenSetQueries(ReplicaContext shard, int partition, long slotsEpoch, long tickNanos) {
         this.shard = shard;
         this.partition = partition;
         this.slotsEpoch = slotsEpoch;
+        this.retryNanos = RETRY_TICKS * tickNanos;
     }
 
     long slotsEpoch() {
@@ -36,7 +38,7 @@ final class SeenSetQueries {
     void query(NodeId node, boolean stop) {
         long now = shard.now();
         Long last = sentAt.get(node);
-        if ((last == null || now - last >= RETRY_NANOS) && shard.isReachable(node)) {
+        if ((last == null || now - last >= retryNanos) && shard.isReachable(node)) {
             sentAt.put(node, now);
             shard.send(node, new MoveMessage.SeenSetsRequest(partition, slotsEpoch, stop));
         }

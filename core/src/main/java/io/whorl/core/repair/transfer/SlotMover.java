@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class SlotMover {
     private static final Logger LOG = LoggerFactory.getLogger(SlotMover.class);
-    private static final long TICK_NANOS = 50_000_000L;
 
     private final ReplicaContext shard;
     private final PlantedBugs bugs;
@@ -54,6 +53,7 @@ public final class SlotMover {
      * The services of the shard that moves use.
      *
      * @param erase removes a replica from memory and from disk; not durable before the next sync
+     * @param tickNanos how often a move checks its conditions
      */
     public record TransferServices(
             ReplicaRegistry replicas,
@@ -62,7 +62,8 @@ public final class SlotMover {
             StoppedReads stops,
             Consumer<ReplicaId> erase,
             RegisterTransferCheck registers,
-            MoveReports reports) {}
+            MoveReports reports,
+            long tickNanos) {}
 
     /** Delays the end of a move until its linearizable registers are transferred. */
     public interface RegisterTransferCheck {
@@ -141,7 +142,7 @@ public final class SlotMover {
         boolean active = !driven.isEmpty() || !cleanups.isEmpty() || stalledMoves.isWatching();
         if (active && !ticking) {
             ticking = true;
-            shard.schedule(TICK_NANOS, () -> {
+            shard.schedule(services.tickNanos(), () -> {
                 ticking = false;
                 // Schedule the next tick first, because the steps abort if one of them finds unreadable data.
                 tick();

@@ -71,12 +71,17 @@ public record MemberFacts(
      * The node that decides.
      *
      * @param responsive the members that respond to it and have not sent their goodbye, including itself
+     * @param newcomers the members that have joined since the moves last came to an end, and are therefore not ready
      * @param isEphemeral true if the node is ephemeral
      * @param hasHints true if the node stores writes for other members
      * @param wasInEveryMajority see {@link RegisterWitness}
      */
     public record Observer(
-            List<NodeId> responsive, boolean isEphemeral, boolean hasHints, boolean wasInEveryMajority) {}
+            List<NodeId> responsive,
+            List<NodeId> newcomers,
+            boolean isEphemeral,
+            boolean hasHints,
+            boolean wasInEveryMajority) {}
 
     /** Returns the same facts for another occasion. */
     public MemberFacts on(Occasion other) {

@@ -151,7 +151,16 @@ public final class RemovalRule {
         if (facts.observer().hasHints() && areOthersLeaving) {
             return objected(reason, "has hints whose other copies may be on members that are leaving too");
         }
-        return dueStrictly(reason);
+        // A platform discards the instances that are not ready first, and a bad version may crash before it is ready.
+        LastCopyCheck withoutNewcomers = new LastCopyCheck(
+                state,
+                facts.member(),
+                other -> remains(other) && !facts.observer().newcomers().contains(other),
+                false);
+        RemovalVerdict verdict = dueStrictly(reason);
+        return verdict.isPermitted() && withoutNewcomers.strictObjection().isPresent()
+                ? objected(reason, "would have to rely on a new member that is not ready yet")
+                : verdict;
     }
 
     /**

@@ -184,6 +184,24 @@ class EphemeralLeaveTest {
         assertAllKeysRemainOn(2);
     }
 
+    @Test
+    void a_node_does_not_rely_on_a_member_that_is_still_joining() {
+        start(3);
+        WorldNode joiner = world.node(3).contacts(nodes.get(0));
+        joiner.options = config -> config.with(NodeOptions.EPHEMERAL, true).with(NodeOptions.MOVES_AT_ONCE, 1);
+        joiner.start();
+        world.until(() -> IntStream.range(0, state().ring().partitions())
+                .mapToObj(partition -> state().slots(bucket, partition))
+                .anyMatch(slots -> slots.isReader(joiner.id())
+                        && slots.isReader(nodes.get(2).id())));
+        stallMoves();
+
+        close(2);
+        world.run(10_000);
+
+        assertThat(outcomes).isEmpty();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_removed_node_knows_whether_the_remaining_members_had_its_writes(boolean isOtherRemovedToo) {
@@ -244,7 +262,7 @@ class EphemeralLeaveTest {
     }
 
     private List<String> logSince(ClusterState before) {
-        MemberFacts.Observer observer = new MemberFacts.Observer(state().unremovedIds(), true, false, false);
+        MemberFacts.Observer observer = new MemberFacts.Observer(state().unremovedIds(), List.of(), true, false, false);
         return MemberChangeLog.describe(
                 before,
                 state(),

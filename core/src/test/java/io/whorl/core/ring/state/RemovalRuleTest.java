@@ -229,7 +229,8 @@ class RemovalRuleTest {
     }
 
     private RemovalVerdict decide(Occasion occasion, Presence presence, int seconds) {
-        MemberFacts.Observer observer = new MemberFacts.Observer(responsive, true, hasHints, wasInEveryMajority);
+        MemberFacts.Observer observer =
+                new MemberFacts.Observer(responsive, List.of(), true, hasHints, wasInEveryMajority);
         return RemovalRule.decide(
                 state,
                 new MemberFacts(MEMBER, occasion, presence, seconds * 1_000_000_000L, isEphemeral, medium, observer));

@@ -357,7 +357,7 @@ public final class DeploymentScenario implements Scenario {
         SimulatedHost joiner = platform.schedule();
         world.await(joiner + " has a replica", () -> peerOf(joiner).isPresent());
         close(peerOf(joiner).orElseThrow());
-        world.sleep(Duration.ofNanos(random.between(0, setup.leaveTimeout().toNanos() / 2)));
+        world.sleep(Duration.ofNanos(random.between(0, 2 * setup.leaveTimeout().toNanos())));
         DeploymentController controller = controller();
         platform.kill(joiner);
         controller.rollOut(NEXT_VERSION).complete();
