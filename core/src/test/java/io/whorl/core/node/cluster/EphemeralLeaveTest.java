@@ -202,6 +202,20 @@ class EphemeralLeaveTest {
         assertThat(outcomes).isEmpty();
     }
 
+    @Test
+    void the_aborts_of_a_node_that_gives_up_do_not_count_as_progress() {
+        start(3);
+        nodes.get(0).bucket("single", BucketOptions.builder().replicas(1).build());
+        nodes.get(1).kill();
+        world.run(5_000);
+
+        close(2);
+        world.run(120_000);
+
+        assertThat(outcomes).containsKey(nodes.get(2));
+        assertThat(outcomes.get(nodes.get(2)).orElseThrow()).contains("no progress");
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_removed_node_knows_whether_the_remaining_members_had_its_writes(boolean isOtherRemovedToo) {
