@@ -231,7 +231,8 @@ final class Relocation {
 
     /** Proposes the changed addresses to the cluster, once the node may participate. */
     void proposeAddresses(ClusterState state) {
-        Optional<ClusterChange.Relocate> next = nextChange(state);
+        Optional<ClusterChange.Relocate> next =
+                nextChange(state).map(change -> vacate(change.address(), state).orElse(change));
         if (next.isEmpty() || relocating || ended) {
             return;
         }
@@ -283,5 +284,20 @@ final class Relocation {
         }
         return other.or(() -> Optional.of(new ClusterChange.Relocate(self.id(), self.address()))
                 .filter(own -> !knownAddress(state).equals(own.address())));
+    }
+
+    /**
+     * Returns the change that frees an address, if the state has it for a member that is running elsewhere. Members that have
+     * swapped their addresses would otherwise wait for each other. That member then proposes its new address itself.
+     */
+    private Optional<ClusterChange.Relocate> vacate(Address address, ClusterState state) {
+        return state.members().stream()
+                .filter(member -> member.address().equals(address))
+                .filter(member -> member.id().equals(self.id())
+                        ? !self.address().equals(address)
+                        : isOther(member) && context.isConnected(member.id()) && !isAt(member))
+                .map(member -> new ClusterChange.Relocate(
+                        member.id(), member.withoutAddress().address()))
+                .findFirst();
     }
 }
