@@ -168,7 +168,7 @@ record RemovalModel(int founders, boolean registers, int maxJoins, int maxLeaves
 
     /** Returns true if a node is joining the two replica nodes, or has done so and has caused a request for a removal. */
     private static boolean hasThirdNode(RemovalModelState state) {
-        return !state.requests.isEmpty()
+        return (state.joins > 0 && !state.requests.isEmpty())
                 || state.cluster.unremovedIds().stream()
                         .anyMatch(node ->
                                 !state.slots().isReader(node) && state.cluster.has(node, MembershipStatus.ACTIVE));
@@ -264,11 +264,7 @@ record RemovalModel(int founders, boolean registers, int maxJoins, int maxLeaves
 
     private void requestRemoval(RemovalModelState state, MemberFacts facts, TransitionSink<RemovalModelState> sink) {
         List<MemberFacts> views = new ArrayList<>(List.of(facts));
-        // A request expires within seconds, so none from before a member's end is left a minute after it.
-        boolean mayBeOverdue = facts.presence() == Presence.CLOSED
-                ? state.requests.isEmpty()
-                : facts.presence() == Presence.DEAD || state.cluster.has(facts.member(), MembershipStatus.LEAVING);
-        if (mayBeOverdue) {
+        if (facts.presence() != Presence.UNREACHABLE || state.cluster.has(facts.member(), MembershipStatus.LEAVING)) {
             Occasion occasion = bug == RemovalBug.OVERDUE_NEEDS_ONE_REPLICA && facts.presence() == Presence.DEAD
                     ? Occasion.REMOVE_AFTER
                     : Occasion.ABSENCE;

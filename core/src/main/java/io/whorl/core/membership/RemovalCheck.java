@@ -11,6 +11,7 @@ import io.whorl.core.ring.state.Departures;
 import io.whorl.core.ring.state.LastCopies;
 import io.whorl.core.ring.state.LastCopyCheck;
 import io.whorl.core.ring.state.MemberFacts;
+import io.whorl.core.ring.state.RemovalRule;
 import io.whorl.core.ring.state.Safeguard;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -41,14 +42,14 @@ public final class RemovalCheck {
         Optional<String> reason = change instanceof ClusterChange.ExcludeSource exclude
                 ? objectionToExclusion(state, exclude.move())
                 : change.lostMember()
-                        .flatMap(member -> copiesOf(member, state, change, departures)
-                                .objection(safeguard)
+                        .flatMap(member -> objectionToRemoval(state, change, safeguard, departures)
                                 .map(objection -> "member " + state.describe(member) + " " + objection.reason()));
         return reason.map(text -> Failure.of(FailureType.CHANGE_REFUSED, Outcome.NOT_APPLIED, text));
     }
 
-    private static LastCopyCheck copiesOf(
-            NodeId member, ClusterState state, ClusterChange change, Departures departures) {
+    private static Optional<LastCopyCheck.Objection> objectionToRemoval(
+            ClusterState state, ClusterChange change, Safeguard safeguard, Departures departures) {
+        NodeId member = change.lostMember().orElseThrow();
         Predicate<NodeId> remains = other -> departures
                 .of(other)
                 .filter(facts -> facts.presence() == MemberFacts.Presence.CLOSED)
@@ -57,7 +58,11 @@ public final class RemovalCheck {
                 .of(member)
                 .filter(facts -> facts.observer().wasInEveryMajority())
                 .isPresent();
-        return new LastCopyCheck(state, member, remains, wasInEveryMajority && change instanceof ClusterChange.Remove);
+        boolean hasSuccessor = !(change instanceof ClusterChange.Remove);
+        LastCopyCheck copies = new LastCopyCheck(state, member, remains, wasInEveryMajority && !hasSuccessor);
+        // The cluster may have shrunk since the request.
+        boolean mayServeAlone = !hasSuccessor && remains.test(member) && RemovalRule.leavesOneMember(state, member);
+        return mayServeAlone && safeguard == Safeguard.WRITES ? copies.strictObjection() : copies.objection(safeguard);
     }
 
     private static Optional<String> objectionToExclusion(ClusterState state, ClusterChange.MoveId id) {

@@ -12,6 +12,8 @@ import io.whorl.core.ring.Move;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.Departures;
+import io.whorl.core.ring.state.Safeguard;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.testing.TestWorld;
@@ -129,6 +131,20 @@ class RemovalCheckTest {
         releaseRequest();
 
         assertThat(state().removed()).isEmpty();
+    }
+
+    @Test
+    void a_silent_member_is_not_removed_if_the_cluster_has_shrunk_to_two_since_the_request() {
+        ClusterState pair = ClusterState.bootstrap(
+                        state().id(), "pair", state().members().subList(0, 2), 8, List.of())
+                .after(new ClusterChange.CreateBucket("b", BucketOptions.defaults()))
+                .state();
+        ClusterChange removal = new ClusterChange.Remove(pair.memberIds().get(1));
+
+        assertThat(RemovalCheck.objection(pair, removal, Safeguard.WRITES, Departures.NONE)
+                        .orElseThrow()
+                        .detail())
+                .contains("on two members");
     }
 
     private void enableAutomaticRemoval() {

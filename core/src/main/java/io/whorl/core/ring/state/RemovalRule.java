@@ -105,7 +105,7 @@ public final class RemovalRule {
         if (isOverdue) {
             String reason = "is ephemeral and has been gone for a minute";
             // Like one of two members, one of the last two that stay is given up only for a successor.
-            return stayingOthers() < 2 ? dueStrictly(reason) : overdue(reason, Safeguard.WRITES);
+            return leavesOneMember(state, facts.member()) ? dueStrictly(reason) : overdue(reason, Safeguard.WRITES);
         }
         return facts.presence() == Presence.DEAD && !RebalanceProgress.isStable(state)
                 ? dueStrictly("is ephemeral, and is dead while slots move")
@@ -123,9 +123,13 @@ public final class RemovalRule {
         if (facts.hasLostData()) {
             return DATA_IS_GONE;
         }
-        return facts.isEphemeral() && facts.presence() != Presence.PRESENT
-                ? due("is ephemeral and gone, and has a successor", Safeguard.WRITES)
-                : WAIT;
+        if (!facts.isEphemeral() || facts.presence() == Presence.PRESENT) {
+            return WAIT;
+        }
+        // Only a voter has these occasions, so it has checked the writes itself. Its second check cannot see a waiting
+        // successor.
+        return new RemovalVerdict(
+                true, "is ephemeral and gone, and has a successor", Safeguard.KEYS, copies.objection(Safeguard.WRITES));
     }
 
     /**
@@ -199,9 +203,11 @@ public final class RemovalRule {
         return state.has(node, Member.MembershipStatus.LEAVING);
     }
 
-    private long stayingOthers() {
-        return state.unremovedIds().stream()
-                .filter(other -> !other.equals(facts.member()) && !isLeaving(other))
-                .count();
+    /** Returns true if at most one other member stays in the cluster. */
+    public static boolean leavesOneMember(ClusterState state, NodeId member) {
+        return state.memberIds().stream()
+                        .filter(other -> !other.equals(member) && state.has(other, Member.MembershipStatus.ACTIVE))
+                        .count()
+                < 2;
     }
 }
