@@ -2,6 +2,7 @@ package io.whorl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
@@ -30,6 +31,12 @@ class BuilderSettingsTest {
             read(source);
             return log.text();
         }
+    }
+
+    @Test
+    void a_list_of_contact_points_that_has_only_commas_is_rejected() {
+        assertThatThrownBy(() -> Whorl.builder().settings(Map.of("WHORL_CONTACT_POINTS", ",")))
+                .hasMessageContainingAll("WHORL_CONTACT_POINTS", "at least one");
     }
 
     @Test

@@ -27,6 +27,12 @@ public final class SettingsReader {
         for (Map<?, ?> source : sources) {
             values.putAll(select(entries(Objects.requireNonNull(source, "settings"))));
         }
+        // A template such as "$A,$B" leaves only commas if its variables are not set.
+        Optional.ofNullable(values.get(NodeSetting.CONTACT_POINTS))
+                .filter(value -> value.text().contains(",") && value.asList().length == 0)
+                .ifPresent(value -> {
+                    throw value.invalid("at least one HOST:PORT");
+                });
         return new NodeSettings(values);
     }
 

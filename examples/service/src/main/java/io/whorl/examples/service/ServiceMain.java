@@ -49,6 +49,7 @@ public final class ServiceMain {
     private static void exit(StopReason reason) {
         System.out.println("The node has stopped: " + reason.message());
         boolean orderly = reason.kind() == StopReason.Kind.CLOSED || reason.kind() == StopReason.Kind.LEFT;
-        System.exit(orderly ? 0 : 1);
+        // During a shutdown, exit blocks, and close() waits for this callback.
+        new Thread(() -> System.exit(orderly ? 0 : 1)).start();
     }
 }
