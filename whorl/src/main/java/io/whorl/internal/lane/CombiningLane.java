@@ -63,7 +63,7 @@ final class CombiningLane implements Lane {
      */
     private volatile Executor carrier;
 
-    /** The exception of a task, until it has been reported. */
+    /** The exception of a task whose report has run out of memory, or null. */
     private volatile Throwable unreportedFailure;
 
     /** The time at which the lane's thread will wake up; in the past while it is awake. */
@@ -329,7 +329,7 @@ final class CombiningLane implements Lane {
 
     private void run() {
         while (!closed) {
-            reportFailure();
+            retryReport();
             if (acquire()) {
                 runTimers();
                 runTasks();
@@ -398,20 +398,23 @@ final class CombiningLane implements Lane {
         try {
             task.run();
         } catch (Throwable thrown) {
-            unreportedFailure = thrown;
-            reportFailure();
+            report(thrown);
         }
     }
 
-    private void reportFailure() {
+    private void retryReport() {
         Throwable thrown = unreportedFailure;
-        if (thrown == null) {
-            return;
+        if (thrown != null) {
+            unreportedFailure = null;
+            report(thrown);
         }
+    }
+
+    private void report(Throwable thrown) {
         try {
             failures.accept(thrown);
-            unreportedFailure = null;
         } catch (OutOfMemoryError again) {
+            unreportedFailure = thrown;
             if (Thread.currentThread() != thread) {
                 LockSupport.unpark(thread); // wake the lane's thread, which retries the report later
             }

@@ -201,7 +201,7 @@ abstract class LaneContract {
         lane.schedule(1, () -> {
             throw new AssertionError("deliberate too");
         });
-        await().until(() -> failures.size() == 2);
+        await().untilAsserted(() -> assertThat(failures).hasSize(2));
         lane.execute(ran::incrementAndGet);
         await().untilAsserted(() -> assertThat(ran).hasValue(1));
     }
