@@ -7,7 +7,10 @@ import io.whorl.core.message.ProbeMessage;
 import io.whorl.core.message.ProbeMessage.LaneProbe;
 import io.whorl.core.message.ProbeMessage.LaneProbeResponse;
 import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
+import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.consensus.Term;
 import io.whorl.core.message.value.Urgency;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
@@ -70,15 +73,24 @@ public final class LaneProbes implements PeerMonitor.PeerProber {
             monitor.onRequest(to, number, write.replica().partition(), true);
         } else if (message instanceof ReplicaMessage.Read read) {
             monitor.onRequest(to, number, read.replica().partition(), true);
+        } else if (message instanceof RegisterReplicaRequest request) {
+            if (!isRepair(request)) {
+                monitor.onRequest(to, number, request.replica().partition(), true);
+            }
         } else if (message instanceof RegisterMessage register) {
-            monitor.onRequest(
-                    to,
-                    number,
-                    register.replica().partition(),
-                    register instanceof RegisterMessage.RegisterReplicaRequest);
+            monitor.onRequest(to, number, register.replica().partition(), false);
         } else if (message instanceof ReplicaMessage request) {
             monitor.onRequest(to, number, request.replica().partition(), false);
         }
+    }
+
+    /**
+     * Returns true if a writer lists, compares, copies or purges registers. On a narrow link, these requests queue behind the values of
+     * a move. Watching them would make the new owner silent, which aborts the move.
+     */
+    private static boolean isRepair(RegisterReplicaRequest request) {
+        boolean readsValue = request.task() == RegisterReplicaAction.READ && request.record() == null;
+        return !request.newChange() && !readsValue && !request.term().equals(Term.NONE);
     }
 
     /** Reports a message from a peer's lane to the monitor. */

@@ -109,7 +109,13 @@ public final class NarrowLinkScenario implements Scenario {
                 .mapToObj(SimulatedHost::address)
                 .anyMatch(address -> config.find(NodeOptions.ADVERTISE).equals(Optional.of(address)));
         Config zoned = config.with(NodeOptions.ZONE, isNear ? "near" : "far").with(NodeOptions.PARTITIONS, 16);
-        return work == BackgroundWork.STREAMS ? zoned.with(NodeOptions.DOT_LOG_LIMIT, 1L) : zoned;
+        return switch (work) {
+            case STREAMS -> zoned.with(NodeOptions.DOT_LOG_LIMIT, 1L);
+            // With the simulator's short interval, one value from each member would get the new node marked dead.
+            case JOIN, REGISTERS ->
+                zoned.with(NodeOptions.PROBE_INTERVAL, Config.DEFAULTS.get(NodeOptions.PROBE_INTERVAL));
+            default -> zoned;
+        };
     }
 
     private static Bucket<String, byte[]> photos(BucketOperations whorl) {
