@@ -161,9 +161,14 @@ public final class ConcurrencyLimit {
         if (!isOverloaded) {
             return limits.latencyNanos() + (mayQueueElsewhere ? baseline : 0);
         }
-        long ofSender = limits.latencyNanos() / 2 + baseline;
+        if (isSender) {
+            // The target bounds the mean over all the receiver's lanes. The excess gathers at the slowest of them,
+            // where requests take several times the mean.
+            return limits.latencyNanos() / 4 + baseline;
+        }
+        long keepingBusy = limits.latencyNanos() / 2 + baseline;
         long ofLane = limits.latencyNanos() * 3 / 4 + (mayQueueElsewhere ? baseline : 0);
-        return isSender ? ofSender : Math.max(ofLane, Math.min(ofSender, limits.latencyNanos()));
+        return Math.max(ofLane, Math.min(keepingBusy, limits.latencyNanos()));
     }
 
     private AdaptiveLimit nextLimit(IntervalStats interval, long lengthNanos) {

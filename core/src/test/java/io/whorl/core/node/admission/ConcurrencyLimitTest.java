@@ -79,6 +79,22 @@ class ConcurrencyLimitTest {
     }
 
     @Test
+    void an_overloaded_sender_bounds_the_latency_of_one_slow_lane_among_four() {
+        sendOneAtATime(200, MILLISECOND);
+        limit.setOverloaded(true, now);
+        long slowLatency = 0;
+        for (int i = 0; i < 10_000; i++) {
+            // Nearly all requests in flight wait for the slow lane, which completes one in each millisecond.
+            slowLatency = limit.requests() * MILLISECOND;
+            now += MILLISECOND / 4;
+            limit.recordLimitReached();
+            limit.recordSuccess(now - (i % 4 == 0 ? slowLatency : MILLISECOND), now);
+        }
+
+        assertThat(slowLatency / MILLISECOND).isBetween(50L, 125L);
+    }
+
+    @Test
     void the_limit_recovers_after_the_path_has_become_longer() {
         sendOneAtATime(200, MILLISECOND);
         saturate(40, 300 * MILLISECOND, 1_000);
