@@ -17,6 +17,7 @@ import io.whorl.api.Sets;
 import io.whorl.api.View;
 import io.whorl.api.ViewTooLargeException;
 import io.whorl.support.Waits;
+import java.io.IOException;
 import java.lang.ref.Reference;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -50,12 +52,14 @@ final class SmallHeapProcess {
 
     private SmallHeapProcess() {}
 
-    /** @param arguments the part to run, and a directory */
-    public static void main(String[] arguments) {
+    /** @param arguments the part to run, a directory, and the contact points of a member or client */
+    public static void main(String[] arguments) throws IOException {
         try {
             Path directory = Path.of(arguments[1]);
             switch (arguments[0]) {
                 case "callbacks" -> slowCallbacks(directory);
+                case "member" -> serveUntilInput(directory, Arrays.copyOfRange(arguments, 2, arguments.length));
+                case "client" -> slowCallbacksOfClient(arguments[2]);
                 case "views" -> manyViews(directory);
                 case "view" -> viewOfDataInMemory();
                 case "bulk" -> largeBulkCalls(directory);
@@ -210,32 +214,55 @@ final class SmallHeapProcess {
                 Whorl second = node(directory.resolve("second"))
                         .listen("127.0.0.1", 0)
                         .contactPoints(first.address())
-                        .start();
-                WhorlClient client = Whorl.builder()
-                        .contactPoints(second.address())
-                        .requestTimeout(TIMEOUT)
-                        .callbackExecutor(SmallHeapProcess::execute)
-                        .connect()) {
+                        .start()) {
             Bucket<Integer, byte[]> files = first.bucket("files", Codec.int32(), Codec.bytes());
             Registers<Integer, byte[]> registers = first.registers("registers", Codec.int32(), Codec.bytes());
-            Waits.await("two replicas")
-                    .until(() -> IntStream.range(0, KEYS)
-                            .allMatch(key -> files.holders(key).size() == 2));
+            awaitTwoReplicas(files);
             second.awaitNextMayStop(TIMEOUT);
             for (int key = 0; key < KEYS; key++) {
                 files.put(key, new byte[VALUE_BYTES]);
                 registers.putIfAbsent(key, new byte[VALUE_BYTES]);
             }
-            Bucket<Integer, byte[]> remote = client.bucket("files", Codec.int32(), Codec.bytes());
             flood("get", 700, i -> files.async().get(i % KEYS));
-            flood("get of a client", 700, i -> remote.async().get(i % KEYS));
-
             flood("get of a register", 700, i -> registers.async().get(i % KEYS));
             flood("scan", 100, i -> files.async().scan().page());
             flood("getAll", 400, i -> files.async().getAll(List.of(0, 1)));
             flood("putAll", 700, i -> files.async().putAll(Map.of(KEYS + i, new byte[VALUE_BYTES])));
             flood("small get", 40_000, i -> files.async().get(-1));
         }
+    }
+
+    private static void serveUntilInput(Path directory, String... contactPoints) throws IOException {
+        try (Whorl node = node(directory)
+                .listen("127.0.0.1", 0)
+                .contactPoints(contactPoints)
+                .start()) {
+            if (contactPoints.length > 0) {
+                node.awaitNextMayStop(TIMEOUT);
+            }
+            System.out.println(node.address());
+            System.in.read();
+        }
+    }
+
+    /** Asks each of two members for more than a whole heap. */
+    private static void slowCallbacksOfClient(String contactPoint) {
+        try (WhorlClient client = Whorl.builder()
+                .contactPoints(contactPoint)
+                .requestTimeout(TIMEOUT)
+                .callbackExecutor(SmallHeapProcess::execute)
+                .connect()) {
+            Bucket<Integer, byte[]> files = client.bucket("files", Codec.int32(), Codec.bytes());
+            awaitTwoReplicas(files);
+            IntStream.range(0, KEYS).forEach(key -> files.put(key, new byte[VALUE_BYTES]));
+            flood("get of a client", 1_400, i -> files.async().get(i % KEYS));
+        }
+    }
+
+    private static void awaitTwoReplicas(Bucket<Integer, byte[]> files) {
+        Waits.await("two replicas")
+                .until(() -> IntStream.range(0, KEYS)
+                        .allMatch(key -> files.holders(key).size() == 2));
     }
 
     private static void flood(String name, int calls, IntFunction<CompletableFuture<?>> call) {

@@ -1,7 +1,9 @@
 package io.whorl.processes;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,17 +14,40 @@ class SmallHeapTest {
     @TempDir
     Path directory;
 
-    private void run(String part) throws Exception {
+    private final List<ChildProcess> children = new ArrayList<>();
+
+    @AfterEach
+    void kill_the_processes() throws InterruptedException {
+        for (ChildProcess child : children) {
+            child.kill();
+        }
+    }
+
+    private ChildProcess start(String... arguments) throws Exception {
         ChildProcess child = ChildProcess.start(
                 List.of("-Xmx128m", "-XX:+ExitOnOutOfMemoryError"),
                 System.getProperty("java.class.path"),
                 SmallHeapProcess.class.getName(),
-                part,
-                directory.toString());
-        try {
-            child.expect("passed");
-        } finally {
-            child.kill();
+                arguments);
+        children.add(child);
+        return child;
+    }
+
+    private void run(String part) throws Exception {
+        start(part, directory.toString()).expect("passed");
+    }
+
+    /** Each node and client takes its shares of the whole heap, so three that all have backlogs need three processes. */
+    @Test
+    void gets_whose_callbacks_wait_fill_neither_the_heap_of_a_client_nor_those_of_the_members() throws Exception {
+        ChildProcess first = start("member", directory.resolve("first").toString());
+        ChildProcess second = start("member", directory.resolve("second").toString(), first.expect("127.0.0.1:"));
+
+        start("client", directory.toString(), second.expect("127.0.0.1:")).expect("passed");
+
+        for (ChildProcess member : List.of(first, second)) {
+            member.send("close");
+            member.expect("passed");
         }
     }
 

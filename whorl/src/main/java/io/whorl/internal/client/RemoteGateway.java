@@ -61,7 +61,7 @@ final class RemoteGateway implements Gateway {
         this.heapLimit = new AsyncHeapLimit(memory);
         this.clusterTime = clusterTime;
         this.connections = connections;
-        this.replicaReads = new ReplicaReads(connections);
+        this.replicaReads = new ReplicaReads(connections, memory.reads);
         this.timer = timer;
         this.clock = new ClusterClock(timer::nanoTime, timer::wallMillis, skipped);
     }

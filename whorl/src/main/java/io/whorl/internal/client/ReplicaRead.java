@@ -9,6 +9,8 @@ import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
+import io.whorl.core.meter.MemoryAccount;
+import io.whorl.core.meter.MemoryAccount.HeapShare;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.spi.Lane;
@@ -28,13 +30,15 @@ import java.util.List;
  *
  * <p>If all of them have the client's epoch and report the same dots, a coordinator would have joined the same records,
  * and found nothing to repair. In every other case the get falls back to a coordinator: if the dots differ, or if a node
- * declines, fails, disconnects or is late. Thread-safe.
+ * declines, fails, disconnects or is late. It also falls back if the client has no memory for values that wait for the
+ * other responses. Thread-safe.
  */
 final class ReplicaRead {
     /** The fallback repeats the whole read, so it comes later than the hedge of a coordinator. */
     private static final long MIN_HEDGE_DELAY_NANOS = 10_000_000L;
 
     private final MemberConnections connections;
+    private final HeapShare memory;
     private final long number;
     private final BucketDefinition bucket;
     private final ReadCall quorumRead;
@@ -45,6 +49,8 @@ final class ReplicaRead {
     private final Callback<ReadResult> callback;
     private final FallbackListener listener;
     private int outstanding;
+    private long heldBytes;
+    private boolean isFinished;
     private volatile Lane.Timer lateTimer;
 
     /** Is notified just before a read is sent to a coordinator because a replica node is late. */
@@ -55,6 +61,7 @@ final class ReplicaRead {
     /** @param quorumRead the call to send to a coordinator if the replicas do not settle the read */
     ReplicaRead(
             MemberConnections connections,
+            HeapShare memory,
             BucketDefinition bucket,
             ReadCall quorumRead,
             ReplicaChoice choice,
@@ -62,6 +69,7 @@ final class ReplicaRead {
             Callback<ReadResult> callback,
             FallbackListener listener) {
         this.connections = connections;
+        this.memory = memory;
         this.number = connections.nextRequestNumber();
         this.bucket = bucket;
         this.quorumRead = quorumRead;
@@ -123,6 +131,8 @@ final class ReplicaRead {
         if (response instanceof ReadResult result) {
             if (isLast(from, result)) {
                 decide();
+            } else if (from.equals(nodes[0]) && !tryHold(Sibling.valueBytes(result.siblings()))) {
+                fallBack();
             }
         } else if (response instanceof Failure failure && isFinal(from, failure)) {
             if (finish()) {
@@ -156,6 +166,32 @@ final class ReplicaRead {
             }
         }
         return false;
+    }
+
+    /** Charges values until the read finishes, or returns false if they do not fit. */
+    private boolean tryHold(long bytes) {
+        if (bytes <= MemoryAccount.SMALL_BYTES) {
+            return true;
+        }
+        boolean fits = memory.admits(bytes);
+        if (fits) {
+            chargeValues(bytes);
+        }
+        return fits;
+    }
+
+    private synchronized void chargeValues(long bytes) {
+        if (!isFinished) {
+            heldBytes += bytes;
+            memory.charge(bytes);
+        }
+    }
+
+    private synchronized void releaseValues() {
+        if (!isFinished && heldBytes > 0) {
+            memory.release(heldBytes);
+        }
+        isFinished = true;
     }
 
     private void decide() {
@@ -239,6 +275,7 @@ final class ReplicaRead {
         if (timer != null) {
             timer.cancel();
         }
+        releaseValues();
         return connections.removeReplicaRead(number);
     }
 }

@@ -2,6 +2,7 @@ package io.whorl.internal.client;
 
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.message.value.Callback;
+import io.whorl.core.meter.MemoryAccount.HeapShare;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
@@ -11,10 +12,12 @@ import io.whorl.internal.call.DataCall.ReadCall;
 final class ReplicaReads {
 
     private final MemberConnections connections;
+    private final HeapShare memory;
     private volatile ReplicaChoice choice;
 
-    ReplicaReads(MemberConnections connections) {
+    ReplicaReads(MemberConnections connections, HeapShare memory) {
         this.connections = connections;
+        this.memory = memory;
     }
 
     /** Starts the read, or returns false if it needs a coordinator. */
@@ -36,7 +39,7 @@ final class ReplicaReads {
         if (nodes == null) {
             return false;
         }
-        new ReplicaRead(connections, bucket, read, current, nodes, callback, listener).start();
+        new ReplicaRead(connections, memory, bucket, read, current, nodes, callback, listener).start();
         return true;
     }
 

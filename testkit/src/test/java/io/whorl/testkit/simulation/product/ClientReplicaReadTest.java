@@ -14,13 +14,16 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.meter.MemoryAccount.HeapShare;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.internal.client.ConnectedClient;
 import io.whorl.testkit.simulation.world.Kernel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** A client gathers the quorum of a get itself, and asks a coordinator in every unusual case. */
@@ -29,13 +32,15 @@ class ClientReplicaReadTest {
 
     private final List<Message> sent = new ArrayList<>();
     private SimulatedCluster cluster;
+    private ConnectedClient client;
     private Bucket<Long, String> bucket;
 
     private void start(World world, UnaryOperator<Config> options) throws InterruptedException {
         cluster = world.cluster("simulated").options(options).start();
         putAll(open(cluster.node(0)), "old");
         cluster.settle();
-        bucket = open(world.newMachine().connect(cluster));
+        client = world.newMachine().connect(cluster);
+        bucket = open(client);
         cluster.network().conditions().lostMessages = (to, message) -> !sent.add(message);
     }
 
@@ -139,6 +144,40 @@ class ClientReplicaReadTest {
             sent.clear();
             assertAllAre("old");
             assertThat(count(ReplicaMessage.Read.class)).isZero();
+        });
+    }
+
+    @Test
+    void values_that_wait_for_the_other_replicas_stay_within_their_share_of_the_heap() {
+        VirtualTime.run(world -> {
+            start(world, UnaryOperator.identity());
+            String large = "x".repeat(10_000);
+            putAll(bucket, large);
+            cluster.settle();
+            // The digests arrive after the values.
+            cluster.network()
+                    .holdMessages((to, message) -> message instanceof ClientMessage.CallResponse response
+                                    && response.body().length < large.length()
+                            ? 4 * Kernel.MILLI
+                            : 0);
+            HeapShare share = client.requests().memory().reads;
+            long others = share.maxBytes() - large.length();
+            share.charge(others);
+
+            assertAllAre(large);
+            assertThat(count(ReplicaMessage.Read.class))
+                    .as("one value at a time fits")
+                    .isZero();
+
+            LongStream.range(0, KEYS)
+                    .mapToObj(bucket.async()::get)
+                    .toList()
+                    .forEach(
+                            get -> assertThat(world.home().platform().join(get)).contains(large));
+            assertThat(count(ReplicaMessage.Read.class))
+                    .as("reads of coordinators")
+                    .isPositive();
+            assertThat(share.bytes()).isEqualTo(others);
         });
     }
 
