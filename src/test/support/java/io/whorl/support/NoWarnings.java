@@ -14,11 +14,18 @@ public final class NoWarnings implements BeforeEachCallback, AfterEachCallback {
     /** A node rightly reports that a busy machine has paused it, which no test can prevent. */
     private static final String PAUSE = "has not run for";
 
+    /** What failure detectors may conclude from a pause. Without a reported pause, these warnings fail the test too. */
+    private static final Pattern AFTER_PAUSE =
+            Pattern.compile(PAUSE + "|is marked dead|responds to other nodes but not|considers itself isolated");
+
     private CapturedLog log;
 
-    /** Checks the log of another process. */
+    /** Checks the logs of other processes. Pass those of a whole cluster together. */
     public static void assertNoneIn(String log) {
-        assertThat(log.lines().filter(WARNING.asPredicate()).filter(line -> !line.contains(PAUSE)))
+        boolean hasPaused = log.contains(PAUSE);
+        assertThat(log.lines()
+                        .filter(WARNING.asPredicate())
+                        .filter(line -> !(hasPaused && AFTER_PAUSE.matcher(line).find())))
                 .as("Whorl's warnings")
                 .isEmpty();
     }
