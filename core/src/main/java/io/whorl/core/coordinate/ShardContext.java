@@ -302,7 +302,7 @@ public final class ShardContext implements ReplicaContext {
 
     /** Returns true if this node's replica has found unreadable data, and is not rebuilt yet. */
     public boolean isQuarantined(ReplicaId id) {
-        Replica replica = isIdle(id) ? null : storage.replicas.get(id);
+        Replica replica = storage.replicas.ifOpen(id);
         return replica != null && replica.health().isQuarantined();
     }
 

@@ -16,6 +16,7 @@ import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.ReplicaTable;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -50,6 +51,9 @@ public final class AntiEntropy {
     private final RepairRateLimiter receiveLimiter;
     private final RepairThrottle throttle;
     private final Map<ReplicaId, LocalReplica> replicas = new TreeMap<>();
+
+    /** The same replicas, for fast lookup. */
+    private final ReplicaTable<LocalReplica> table = new ReplicaTable<>();
 
     private final Map<NodeId, PeerRepair> peerRepairs = new TreeMap<>();
     private final Map<NodeId, Long> lastMessageAt = new TreeMap<>();
@@ -99,7 +103,7 @@ public final class AntiEntropy {
 
     /** Returns a replica's exchanges with its peers; none unless it is open. */
     public Collection<RepairExchange> exchanges(ReplicaId id) {
-        LocalReplica local = replicas.get(id);
+        LocalReplica local = table.get(id);
         return local == null ? List.of() : local.exchanges();
     }
 
@@ -111,17 +115,20 @@ public final class AntiEntropy {
     public void add(Replica replica) {
         LocalReplica local = new LocalReplica(replica);
         replicas.put(replica.id(), local);
+        table.put(replica.id(), local);
         active.add(local);
         sweeps.start();
     }
 
     /**
-     * Adds an idle replica, which is not open because it is empty. The given peers see no difference from an open one.
+     * Sets the peers with which this node shares any replica of a partition. That covers the idle replicas, which are not open
+     * because they are empty. The peers see no difference from open ones.
      *
-     * @param fresh as in {@link ReplicaPeers}
+     * @param compares whether the peers need a summary even if no seen-set has grown
      */
-    public void addIdle(ReplicaId id, Collection<NodeId> peers, boolean fresh) {
-        peers.forEach(peer -> peerRepair(peer).addIdle(id, fresh));
+    public void share(int partition, Set<NodeId> peers, boolean compares) {
+        peers.forEach(this::peerRepair);
+        peerRepairs.forEach((peer, repair) -> repair.share(partition, peers.contains(peer), compares));
         sweeps.start();
     }
 
@@ -140,7 +147,7 @@ public final class AntiEntropy {
 
     /** Restores the peers of an idle replica that has been opened and {@linkplain #add added}. */
     public void activate(ReplicaId id, ReplicaPeers peers) {
-        LocalReplica local = replicas.get(id);
+        LocalReplica local = table.get(id);
         for (NodeId peer : peers.all()) {
             RepairExchange exchange = new RepairExchange(local, peer, settings, throttle, shard.bugs());
             local.byPeer().put(peer, exchange);
@@ -155,7 +162,7 @@ public final class AntiEntropy {
      * slot change through different epochs and reset their state for this node, without notifying it.
      */
     public void setPeers(ReplicaId id, ReplicaPeers peers) {
-        LocalReplica local = replicas.get(id);
+        LocalReplica local = table.get(id);
         local.wake();
         Map<NodeId, RepairExchange> byPeer = local.byPeer();
         for (NodeId peer : List.copyOf(byPeer.keySet())) {
@@ -167,7 +174,7 @@ public final class AntiEntropy {
             if (!byPeer.containsKey(peer)) {
                 RepairExchange exchange = new RepairExchange(local, peer, settings, throttle, shard.bugs());
                 byPeer.put(peer, exchange);
-                peerRepair(peer).add(exchange, peers.fresh());
+                peerRepair(peer).add(exchange);
             } else {
                 peerRepair(peer).resendSummary(byPeer.get(peer));
             }
@@ -184,6 +191,7 @@ public final class AntiEntropy {
 
     private LocalReplica close(ReplicaId id) {
         LocalReplica local = replicas.remove(id);
+        table.remove(id);
         active.remove(local);
         local.markDropped();
         return local;
@@ -200,7 +208,7 @@ public final class AntiEntropy {
     /** Records a seen-set that a peer has reported for a replica, and immediately pulls any missing dots. */
     public void pullIfMissing(ReplicaId id, NodeId peer, DotSet seen) {
         RepairExchange exchange = exchange(id, peer);
-        if (exchange != null && !replicas.get(id).replica().seen().containsAll(seen)) {
+        if (exchange != null && !exchange.replica().seen().containsAll(seen)) {
             exchange.local().wake();
             exchange.marks().addPeerDots(seen, DotSet.empty());
             peerRepair(peer).pullNow(exchange);
@@ -237,7 +245,7 @@ public final class AntiEntropy {
      * unreachable.
      */
     public boolean refresh(ReplicaId id) {
-        Map<NodeId, RepairExchange> sources = new TreeMap<>(replicas.get(id).byPeer());
+        Map<NodeId, RepairExchange> sources = new TreeMap<>(table.get(id).byPeer());
         sources.values().removeIf(exchange -> !exchange.isSource());
         if (!sources.keySet().stream().allMatch(shard::isReachable)) {
             return false;
@@ -536,7 +544,7 @@ public final class AntiEntropy {
     }
 
     private RepairExchange exchange(ReplicaId id, NodeId peer) {
-        LocalReplica local = replicas.get(id);
+        LocalReplica local = table.get(id);
         return local == null ? null : local.byPeer().get(peer);
     }
 }

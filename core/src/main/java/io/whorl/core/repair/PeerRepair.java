@@ -13,8 +13,6 @@ import io.whorl.core.repair.pacing.RepairThrottle;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,7 +45,7 @@ final class PeerRepair {
     /** The exchanges of the {@link ActiveReplicas}. */
     private final ActiveSet<RepairExchange> active = new ActiveSet<>();
 
-    private final Deque<RepairExchange> due = new ArrayDeque<>();
+    private final DueQueue<RepairExchange> due = new DueQueue<>();
     private final Set<RepairExchange> open = new LinkedHashSet<>();
     /** The exchanges that may have work because the slots have changed. */
     private final Set<RepairExchange> changed = new LinkedHashSet<>();
@@ -99,29 +97,23 @@ final class PeerRepair {
         }
     }
 
-    /**
-     * @param fresh whether the replica is still empty on both nodes, so that no summary is needed before the first
-     *     write
-     */
-    void add(RepairExchange exchange, boolean fresh) {
+    void add(RepairExchange exchange) {
         exchanges.put(exchange.replica().id(), exchange);
         active.add(exchange);
-        summaries.add(exchange, fresh);
-        if (!fresh) {
-            changed.add(exchange);
-        }
+        summaries.add(exchange);
+        changed.add(exchange);
     }
 
-    /** Adds a shared replica that is idle on this node. */
-    void addIdle(ReplicaId replica, boolean fresh) {
-        summaries.addIdle(replica, fresh);
+    /** See {@link AntiEntropy#share}. */
+    void share(int partition, boolean isShared, boolean compares) {
+        summaries.share(partition, isShared, compares);
     }
 
     /** Drops the exchange of a replica that has become idle. The replica remains shared. */
     void makeIdle(RepairExchange exchange) {
         exchanges.remove(exchange.replica().id());
         active.remove(exchange);
-        due.removeIf(exchange::equals);
+        due.remove(exchange);
         changed.remove(exchange);
         summaries.makeIdle(exchange);
     }
@@ -153,7 +145,7 @@ final class PeerRepair {
         ReplicaId id = exchange.replica().id();
         exchanges.remove(id);
         active.remove(exchange);
-        due.removeIf(exchange::equals);
+        due.remove(exchange);
         changed.remove(exchange);
         forgetRequest(exchange);
         if (keepsReplica) {
@@ -174,6 +166,7 @@ final class PeerRepair {
 
     /** Sends the summary for a replica again, because the peer may have discarded it. */
     void resendSummary(RepairExchange exchange) {
+        exchange.marks().clearConfirmedDurable();
         summaries.resend(exchange.replica().id());
         changed.add(exchange);
     }
@@ -196,7 +189,7 @@ final class PeerRepair {
 
     private void enqueueIfDue(RepairExchange exchange, boolean immediately) {
         exchange.checkForMissing(immediately);
-        if (exchange.isDue() && !due.contains(exchange)) {
+        if (exchange.isDue()) {
             due.add(exchange);
         }
     }
@@ -254,15 +247,14 @@ final class PeerRepair {
 
     /** Sends all due summaries and requests. Returns true if there is work, or a response is outstanding. */
     boolean runRound() {
-        // Exchanges keep their places in the queue, or a narrow link would serve only the first replicas.
-        Set<RepairExchange> queued = new LinkedHashSet<>(due);
-        due.clear();
+
         changed.clear();
         long now = shard.now();
         for (RepairExchange exchange : active.values()) {
             expire(exchange, now);
         }
         if (!shard.isReachable(peer)) {
+            due.clear();
             return false;
         }
         summaries.sendIfDue();
@@ -273,11 +265,12 @@ final class PeerRepair {
             exchange.checkForMissing(immediately);
             exchange.endRound();
             if (exchange.isDue()) {
-                queued.add(exchange);
+                // Exchanges keep their places in the queue, or a narrow link would serve only the first replicas.
+                due.add(exchange);
             }
             busy = busy || exchange.isBusy();
         }
-        due.addAll(queued);
+
         open.stream()
                 .filter(exchange -> exchange.needsProbe(now, newestAnswered))
                 .findFirst()

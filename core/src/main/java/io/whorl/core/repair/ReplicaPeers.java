@@ -1,6 +1,7 @@
 package io.whorl.core.repair;
 
 import io.whorl.core.ring.NodeId;
+import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -12,10 +13,13 @@ import java.util.TreeSet;
  * @param replicaNodes the nodes that own a slot or are about to
  * @param rejoined the nodes that may have lost and regained a slot since they were last known, so that their repair
  *     state must be reset
- * @param fresh whether the replica was just created with its bucket, and so is empty everywhere
  */
-public record ReplicaPeers(
-        Set<NodeId> all, Set<NodeId> sources, Set<NodeId> replicaNodes, Set<NodeId> rejoined, boolean fresh) {
+public record ReplicaPeers(Set<NodeId> all, Set<NodeId> sources, Set<NodeId> replicaNodes, Set<NodeId> rejoined) {
+
+    /** The peers of a replica that takes no part in anti-entropy. */
+    public static final ReplicaPeers NONE = new ReplicaPeers(
+            Collections.emptySet(), Collections.emptySet(), Collections.emptySet(), Collections.emptySet());
+
     /** Copies the sets. */
     public ReplicaPeers {
         all = new TreeSet<>(all);

@@ -8,18 +8,19 @@ import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /**
  * The summary state for one section of the shared replicas. Each node sends the dots added to its seen-sets, and a
  * fingerprint of the complete sets, until the other confirms that it knows them all.
  *
  * <p>A newly connected peer is sent only the fingerprint, because it may have the same seen-sets. If it cannot
- * match the fingerprint, it is sent the complete sets.
+ * match the fingerprint, it is sent the complete sets. After a slot change, a peer is sent the sets that it has not
+ * confirmed, and the replicas of other partitions stay at rest.
  */
 final class SharedSection {
     private final int number;
@@ -27,8 +28,8 @@ final class SharedSection {
     /** The exchanges of the {@link ActiveReplicas}. The others contribute only their fingerprints. */
     private final ActiveSet<RepairExchange> active = new ActiveSet<>();
 
-    /** By partition, the number of shared replicas that are idle on this node. */
-    private final Map<Integer, Integer> idleCounts = new TreeMap<>();
+    /** The partitions that have shared replicas, including idle ones, which have no exchanges. */
+    private final BitSet partitions = new BitSet();
 
     /** The sum of the resting replicas' fingerprints, which is the same for both nodes. */
     private long restingFingerprint;
@@ -37,7 +38,13 @@ final class SharedSection {
     private Layout knownLayout;
 
     private long lastSlotChange;
+    /** Whether a summary is due even if no seen-set has grown. */
     private boolean probing = true;
+
+    /** Whether the peer's incarnation has given a verdict. Until then, summaries have no deltas. */
+    private boolean hasVerdict;
+
+    private long sentEpoch;
     private boolean sendFull;
     private boolean urgent;
     private boolean sentFull;
@@ -79,52 +86,46 @@ final class SharedSection {
         return exchanges.values();
     }
 
-    /**
-     * Adds a shared replica. Earlier confirmations do not cover it, unless it is fresh. An empty replica changes no
-     * fingerprint, so the cost of creating a bucket does not depend on the number of replicas.
-     */
-    void add(RepairExchange exchange, boolean fresh) {
+    /** Adds a shared replica. Earlier confirmations do not cover it. */
+    void add(RepairExchange exchange) {
         exchanges.put(exchange.replica().id(), exchange);
         active.add(exchange);
-        knownLayout = null;
-        if (fresh) {
-            exchange.skipInitialSummary();
-        } else {
-            probing = true;
-        }
+        share(exchange.replica().id().partition(), true, true);
     }
 
-    /** Adds a shared idle replica, which contributes nothing to summaries while it is empty. */
-    void addIdle(ReplicaId replica, boolean fresh) {
-        idleCounts.merge(replica.partition(), 1, Integer::sum);
+    /**
+     * See {@link AntiEntropy#share}. An empty replica changes no fingerprint, so the cost of creating a bucket does not depend on
+     * the number of replicas.
+     */
+    void share(int partition, boolean isShared, boolean compares) {
+        if (compares && (isShared || partitions.get(partition))) {
+            resend();
+        }
+        partitions.set(partition, isShared);
         knownLayout = null;
-        probing |= !fresh;
     }
 
     void makeIdle(RepairExchange exchange) {
         ReplicaId id = exchange.replica().id();
         exchanges.remove(id);
         active.remove(exchange);
-        addIdle(id, true);
     }
 
     void activate(RepairExchange exchange) {
-        idleCounts.computeIfPresent(exchange.replica().id().partition(), (partition, n) -> n == 1 ? null : n - 1);
+        share(exchange.replica().id().partition(), true, false);
         active.add(exchange);
         exchanges.put(exchange.replica().id(), exchange);
         exchange.skipInitialSummary();
     }
 
     private boolean isShared() {
-        return !exchanges.isEmpty() || !idleCounts.isEmpty();
+        return !partitions.isEmpty();
     }
 
     /** Removes a replica. From now on the fingerprints cover only the remaining ones. */
     void remove(ReplicaId replica) {
         active.remove(exchanges.remove(replica));
-        knownLayout = null;
-        probing = true;
-        pendingRequest = 0;
+        resend();
     }
 
     /** Sends the fingerprint again. If the peer has kept the earlier summaries, that is enough. */
@@ -137,24 +138,15 @@ final class SharedSection {
     long lastSlotChange(Layout layout) {
         if (layout != knownLayout) {
             knownLayout = layout;
-            lastSlotChange = findLastSlotChange(layout);
+            lastSlotChange =
+                    partitions.stream().mapToLong(layout::slotChangeEpoch).max().orElse(0);
         }
         return lastSlotChange;
     }
 
-    private long findLastSlotChange(Layout layout) {
-        long changed = 0;
-        for (ReplicaId id : exchanges.keySet()) {
-            changed = Math.max(changed, layout.slotChangeEpoch(id.partition()));
-        }
-        for (int partition : idleCounts.keySet()) {
-            changed = Math.max(changed, layout.slotChangeEpoch(partition));
-        }
-        return changed;
-    }
-
     /** Resets the section, because the peer has restarted. */
     void reset() {
+        hasVerdict = false;
         probing = true;
         sendFull = false;
         pendingRequest = 0;
@@ -212,8 +204,8 @@ final class SharedSection {
     }
 
     /** Builds this section's part of the summary with the given request id. */
-    RepairMessage.SummarySection buildSummary(long request, long now) {
-        if (probing || sendFull) {
+    RepairMessage.SummarySection buildSummary(long request, long now, long epoch) {
+        if (sendFull) {
             wakeAll();
         }
         boolean durable = true;
@@ -230,6 +222,7 @@ final class SharedSection {
         sentUrgent = urgent || probing || (pendingRequest != 0 && sentUrgent);
         pendingRequest = request;
         sentAt = now;
+        sentEpoch = epoch;
         sentFull = sendFull;
         urgent = false;
         return new RepairMessage.SummarySection(number, fingerprint(), durable, sendFull, sentUrgent, deltas);
@@ -239,7 +232,7 @@ final class SharedSection {
         DotSet seen = exchange.replica().seen();
         DotSet durable = exchange.replica().durable();
         Watermarks marks = exchange.marks();
-        if (probing && !sendFull) {
+        if (!hasVerdict && !sendFull) {
             marks.onSent(seen, allDurable ? durable : DotSet.empty());
             return;
         }
@@ -253,6 +246,18 @@ final class SharedSection {
         marks.onSent(seen, durable);
     }
 
+    /** Returns true if the last summary was built in an epoch before the given one. */
+    boolean wasSentBefore(long epoch) {
+        return sentEpoch < epoch;
+    }
+
+    /** Handles a response that proves nothing, because the nodes were in different epochs. The next round repeats the summary. */
+    void onInconclusive(long request) {
+        if (request == pendingRequest) {
+            resend();
+        }
+    }
+
     /** Handles the peer's verdict. Returns true if a full summary has to be sent now. */
     boolean onVerdict(long request, SummaryVerdict verdict, ReplicaContext shard) {
         if (pendingRequest == 0 || request != pendingRequest) {
@@ -260,6 +265,7 @@ final class SharedSection {
         }
         pendingRequest = 0;
         probing = false;
+        hasVerdict = true;
         if (verdict != SummaryVerdict.UNKNOWN) {
             sendFull = false;
             for (RepairExchange exchange : active.values()) {
@@ -314,7 +320,7 @@ final class SharedSection {
     }
 
     private RepairExchange exchange(ReplicaId id, ReplicaContext shard) {
-        if (!exchanges.containsKey(id) && idleCounts.containsKey(id.partition())) {
+        if (!exchanges.containsKey(id) && partitions.get(id.partition())) {
             shard.replica(id); // opens the idle replica
         }
         return exchanges.get(id);

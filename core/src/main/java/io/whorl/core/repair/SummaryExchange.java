@@ -73,15 +73,19 @@ final class SummaryExchange {
         this.settings = settings;
     }
 
-    void add(RepairExchange exchange, boolean fresh) {
-        int section = RepairMessage.section(exchange.replica().id());
-        sections.computeIfAbsent(section, SharedSection::new).add(exchange, fresh);
+    private SharedSection sectionOf(int partition) {
+        return sections.computeIfAbsent(partition % RepairMessage.SECTIONS, SharedSection::new);
     }
 
-    /** Adds a shared replica that is idle on this node. */
-    void addIdle(ReplicaId replica, boolean fresh) {
-        sections.computeIfAbsent(RepairMessage.section(replica), SharedSection::new)
-                .addIdle(replica, fresh);
+    void add(RepairExchange exchange) {
+        sectionOf(exchange.replica().id().partition()).add(exchange);
+    }
+
+    /** See {@link AntiEntropy#share}. */
+    void share(int partition, boolean isShared, boolean compares) {
+        if (isShared || sections.containsKey(partition % RepairMessage.SECTIONS)) {
+            sectionOf(partition).share(partition, isShared, compares);
+        }
     }
 
     void makeIdle(RepairExchange exchange) {
@@ -96,7 +100,7 @@ final class SummaryExchange {
 
     /** Adds the exchange of an idle replica that has been opened. */
     void activate(RepairExchange exchange) {
-        sections.get(RepairMessage.section(exchange.replica().id())).activate(exchange);
+        sectionOf(exchange.replica().id().partition()).activate(exchange);
     }
 
     void onResting(RepairExchange exchange, long fingerprint) {
@@ -158,7 +162,8 @@ final class SummaryExchange {
         List<RepairMessage.SummarySection> parts = new ArrayList<>();
         for (SharedSection section : sections.values()) {
             if (section.isDue(now, settings.timeout())) {
-                RepairMessage.SummarySection part = section.buildSummary(number, now);
+                RepairMessage.SummarySection part =
+                        section.buildSummary(number, now, shard.state().epoch());
                 parts.add(part);
                 for (SeenSetDelta delta : part.deltas()) {
                     actors += 1 + delta.seen().actorCount() + delta.durable().actorCount();
@@ -251,11 +256,18 @@ final class SummaryExchange {
             int bit = 1 << section.number();
             if (((response.known() | response.unknown()) & bit) != 0) {
                 boolean current = epoch >= section.lastSlotChange(shard.state().layout());
-                // A peer that has not reached that slot change yet may reset its state there, and discard the summary.
-                SummaryVerdict verdict = (response.known() & bit) == 0 || !current
-                        ? SummaryVerdict.UNKNOWN
-                        : (response.equal() & bit) != 0 ? SummaryVerdict.EQUAL : SummaryVerdict.KNOWN;
-                resend |= section.onVerdict(response.request(), verdict, shard);
+                boolean known = (response.known() & bit) != 0;
+                if (!current || (!known && section.wasSentBefore(epoch))) {
+                    // A peer that has not reached that slot change yet may reset its state there, and discard the
+                    // summary.
+                    // One that is ahead may share other replicas.
+                    section.onInconclusive(response.request());
+                } else {
+                    SummaryVerdict verdict = !known
+                            ? SummaryVerdict.UNKNOWN
+                            : (response.equal() & bit) != 0 ? SummaryVerdict.EQUAL : SummaryVerdict.KNOWN;
+                    resend |= section.onVerdict(response.request(), verdict, shard);
+                }
             }
         }
         if (resend) {

@@ -48,6 +48,11 @@ public final class Watermarks {
         sentDurable = null;
     }
 
+    /** Assumes that the peer does not know which dots are durable here. No fingerprint would reveal that it has forgotten them. */
+    void clearConfirmedDurable() {
+        confirmedDurable = DotSet.empty();
+    }
+
     DotSet confirmedSeen() {
         return confirmedSeen;
     }

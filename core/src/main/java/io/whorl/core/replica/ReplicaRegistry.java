@@ -1,12 +1,11 @@
 package io.whorl.core.replica;
 
+import io.whorl.core.ring.ReplicaBits;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaTable;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -24,19 +23,17 @@ public final class ReplicaRegistry {
     /** The open replicas again, for fast lookup. */
     private final ReplicaTable<Replica> table = new ReplicaTable<>();
 
-    /** By bucket, the partitions whose replicas are idle. */
-    private final Map<Long, BitSet> idlePartitions = new TreeMap<>();
+    private final ReplicaBits idle = new ReplicaBits();
 
     private final Consumer<ReplicaId> opener;
     private final List<ReplicaObserver> observers = new ArrayList<>();
-    private int idleCount;
 
     /** Is notified when replicas are opened and closed. */
     public interface ReplicaObserver {
         /** Called when a replica was opened, or woken from being idle. */
         void onOpened(Replica replica);
 
-        /** Called when a replica was dropped or made idle. It may not have been open. */
+        /** Called when an open replica was dropped or made idle. */
         void onClosed(ReplicaId id);
     }
 
@@ -50,7 +47,7 @@ public final class ReplicaRegistry {
     }
 
     public void add(Replica replica) {
-        removeIdle(replica.id());
+        idle.remove(replica.id());
         replicas.put(replica.id(), replica);
         table.put(replica.id(), replica);
         observers.forEach(observer -> observer.onOpened(replica));
@@ -59,63 +56,56 @@ public final class ReplicaRegistry {
     /** Registers an empty replica as idle, and drops its open instance if there is one. */
     public void addIdle(ReplicaId id) {
         remove(id);
-        BitSet partitions = idlePartitions.computeIfAbsent(id.bucket(), bucket -> new BitSet());
-        idleCount += partitions.get(id.partition()) ? 0 : 1;
-        partitions.set(id.partition());
-    }
-
-    private void removeIdle(ReplicaId id) {
-        BitSet partitions = idlePartitions.get(id.bucket());
-        if (partitions != null && partitions.get(id.partition())) {
-            partitions.clear(id.partition());
-            idleCount--;
-            if (partitions.isEmpty()) {
-                idlePartitions.remove(id.bucket());
-            }
-        }
+        idle.add(id);
     }
 
     /** Returns true if this node has the replica and it is idle. */
     public boolean isIdle(ReplicaId id) {
-        BitSet partitions = idlePartitions.get(id.bucket());
-        return partitions != null && partitions.get(id.partition());
+        return idle.contains(id);
     }
 
     /** Returns the idle replicas, in order. */
     public List<ReplicaId> idleReplicas() {
-        List<ReplicaId> ids = new ArrayList<>(idleCount);
-        idlePartitions.forEach((bucket, partitions) ->
-                partitions.stream().forEach(partition -> ids.add(new ReplicaId(bucket, partition))));
+        List<ReplicaId> ids = new ArrayList<>(idle.size());
+        idle.buckets().forEach(bucket -> ids.addAll(idle.ofBucket(bucket)));
         return ids;
     }
 
     /** Returns the number of replicas, including idle ones. */
     public int size() {
-        return replicas.size() + idleCount;
+        return replicas.size() + idle.size();
     }
 
+    /** Removes a replica, whether it is open or idle. */
     public void remove(ReplicaId id) {
-        replicas.remove(id);
-        table.remove(id);
-        observers.forEach(observer -> observer.onClosed(id));
+        idle.remove(id);
+        if (table.get(id) != null) {
+            replicas.remove(id);
+            table.remove(id);
+            observers.forEach(observer -> observer.onClosed(id));
+        }
     }
 
     /** Returns the buckets that have at least one replica on this lane. */
     public Set<Long> buckets() {
         Set<Long> buckets = table.buckets();
-        buckets.addAll(idlePartitions.keySet());
+        buckets.addAll(idle.buckets());
         return buckets;
     }
 
     public List<ReplicaId> ofBucket(long bucket) {
-        return Stream.concat(replicas.keySet().stream(), idleReplicas().stream())
-                .filter(id -> id.bucket() == bucket)
+        return Stream.concat(openReplicas(bucket).stream().map(Replica::id), idle.ofBucket(bucket).stream())
                 .sorted()
                 .toList();
     }
 
     public boolean contains(ReplicaId id) {
-        return replicas.containsKey(id) || isIdle(id);
+        return isIdle(id) || table.get(id) != null;
+    }
+
+    /** Returns this node's replica if it is open, and null if it is idle or absent. */
+    public Replica ifOpen(ReplicaId id) {
+        return table.get(id);
     }
 
     /** Returns the open replicas. */

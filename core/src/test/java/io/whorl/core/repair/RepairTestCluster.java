@@ -183,7 +183,12 @@ final class RepairTestCluster {
                 repair.add(replica);
                 TreeSet<NodeId> others = new TreeSet<>(state.replicaNodes(definition, partition));
                 others.remove(id);
-                repair.setPeers(replica.id(), new ReplicaPeers(others, others, others, new TreeSet<>(), fresh));
+                ReplicaPeers peers = new ReplicaPeers(others, others, others, new TreeSet<>());
+                if (fresh) {
+                    repair.activate(replica.id(), peers);
+                } else {
+                    repair.setPeers(replica.id(), peers);
+                }
             }
         }
 

@@ -163,9 +163,9 @@ class SummaryExchangeTest {
         TreeSet<NodeId> none = new TreeSet<>();
         TreeSet<NodeId> onlyA = new TreeSet<>(List.of(a.id));
         TreeSet<NodeId> onlyB = new TreeSet<>(List.of(b.id));
-        b.repair.setPeers(id, new ReplicaPeers(onlyA, onlyA, onlyA, onlyA, false));
+        b.repair.setPeers(id, new ReplicaPeers(onlyA, onlyA, onlyA, onlyA));
         cluster.run(1.5);
-        a.repair.setPeers(id, new ReplicaPeers(onlyB, onlyB, onlyB, none, false));
+        a.repair.setPeers(id, new ReplicaPeers(onlyB, onlyB, onlyB, none));
         cluster.run(6);
         assertThat(a.replica(7).logged().isEmpty()).isTrue();
         assertThat(b.replica(7).logged().isEmpty()).isTrue();

@@ -153,7 +153,7 @@ final class FollowService {
 
     /** Returns null for an idle replica, which a follower must not wake. */
     private Replica openReplica(ReplicaId id) {
-        return shard.replicas().isIdle(id) ? null : shard.replicas().get(id);
+        return shard.replicas().ifOpen(id);
     }
 
     private void read(ReplicaId id, Replica replica, FollowQuery query, FollowResponder outcome) {

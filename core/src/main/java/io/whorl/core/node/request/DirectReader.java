@@ -135,6 +135,10 @@ public final class DirectReader {
         set(id, ReplicaEntry.IDLE);
     }
 
+    public void removeIdle(ReplicaId id) {
+        set(id, null);
+    }
+
     /** Removes a replica that is about to be erased. */
     public void remove(Replica replica) {
         replica.store().lockFreeReader().close();

@@ -145,7 +145,7 @@ public final class RegisterHost implements RegisterContext {
         // disk may have been full, when it should have dropped the old data.
         long resetEpoch = newer.layout()
                 .move(partition)
-                .filter(move -> newer.affectedBuckets(move).contains(bucket))
+                .filter(move -> newer.isAffected(bucket, move))
                 .filter(move -> move.incoming().filter(self()::equals).isPresent())
                 .map(Move::startEpoch)
                 .orElse(0L);

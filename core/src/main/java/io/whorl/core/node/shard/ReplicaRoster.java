@@ -5,7 +5,6 @@ import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.node.request.DirectReader;
 import io.whorl.core.node.runtime.NodeContext;
 import io.whorl.core.repair.AntiEntropy;
-import io.whorl.core.repair.ReplicaPeers;
 import io.whorl.core.repair.ReplicaRecovery;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
@@ -13,10 +12,10 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.FormerReplica;
 import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.Move;
-import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaBits;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.ring.state.BucketGroups;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageFailure;
@@ -27,8 +26,8 @@ import io.whorl.core.store.layout.StoredValueCodec.LaneRecordCodec;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
+import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +40,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the replicas of one lane in line with the newest cluster state. It opens the replicas that this node owns, is
- * receiving or has yet to drop, gives anti-entropy their peers, and erases those that are no longer needed.
+ * Keeps the replicas of one lane in line with the newest cluster state. It adds the replicas that this node owns, is
+ * receiving or has yet to drop, gives anti-entropy their peers, and erases those that are no longer needed. A new state touches only
+ * the partitions that have changed, and an empty replica stays {@linkplain ReplicaRegistry idle} while its slots move.
  */
 final class ReplicaRoster {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaRoster.class);
@@ -69,6 +69,9 @@ final class ReplicaRoster {
 
     /** Replicas that are stored but not open. Another node is rebuilding their slots, and may still need this data. */
     private final Set<ReplicaId> retained = new TreeSet<>();
+
+    /** The replicas of which the storage engine may have entries. All others are added and dropped without reading or writing. */
+    private final ReplicaBits stored = new ReplicaBits();
 
     private ClusterState newest;
     /** The newest state that has been applied to all replicas; null at first. */
@@ -110,6 +113,10 @@ final class ReplicaRoster {
                 replicas.openReplicas(bucket.number()).forEach(replica -> replica.redefine(bucket));
             }
         }
+        for (long bucket : droppedBuckets(newer)) {
+            // Before anything can fail, because a replica cannot be opened without the definition of its bucket.
+            replicas.ofBucket(bucket).stream().filter(replicas::isIdle).forEach(this::dropIdle);
+        }
         newest = newer;
         if (StorageFailure.run(
                 () -> adopt(adopted, newer),
@@ -134,26 +141,27 @@ final class ReplicaRoster {
     }
 
     private void adopt(ClusterState before, ClusterState newer) {
+        BitSet changed = changedPartitions(before, newer);
+        List<BucketDefinition> created = newer.buckets().stream()
+                .filter(bucket ->
+                        before == null || before.bucket(bucket.number()).isEmpty())
+                .toList();
+        boolean hasFoundData = findStored(created);
+        boolean haveBucketsChanged = before == null
+                || !created.isEmpty()
+                || before.buckets().size() != newer.buckets().size();
+        List<List<BucketDefinition>> groups = BucketGroups.of(newer);
         Set<NodeId> affected = new TreeSet<>();
-        BitSet formerChanged =
-                before == null ? new BitSet() : partitionsWithChangedFormerReplicas(before.layout(), newer.layout());
-        boolean moved =
-                before == null || !formerChanged.isEmpty() || !before.layout().equals(newer.layout());
-        for (BucketDefinition bucket : newer.buckets()) {
-            boolean known = before != null && before.bucket(bucket.number()).isPresent();
-            if (known && !moved) {
-                continue;
-            }
-            boolean stored = known || StoredReplicas.isAny(storage, bucket);
-            BitSet storedPartitions = stored && !known ? StoredReplicas.partitions(storage, bucket) : new BitSet();
-            for (int partition = 0; partition < newer.ring().partitions(); partition++) {
-                boolean same = known
-                        && before.layout().slotChangeEpoch(partition)
-                                == newer.layout().slotChangeEpoch(partition)
-                        && !formerChanged.get(partition);
-                if (ownsPartition.test(partition) && !same) {
-                    boolean empty = !known && !storedPartitions.get(partition);
-                    adopt(before, newer, bucket, stored, empty, partition, affected);
+        for (int partition = 0; partition < newer.ring().partitions(); partition++) {
+            if (ownsPartition.test(partition) && (changed.get(partition) || haveBucketsChanged)) {
+                // Unless slots move, a new bucket is empty on all nodes, and they need not compare their seen-sets.
+                boolean compares = changed.get(partition)
+                        || hasFoundData
+                        || newer.layout().move(partition).isPresent();
+                Set<NodeId> peers = adopt(before, newer, groups, partition, changed.get(partition));
+                antiEntropy.share(partition, peers, compares);
+                if (compares) {
+                    affected.addAll(peers);
                 }
             }
         }
@@ -165,6 +173,33 @@ final class ReplicaRoster {
             antiEntropy.onSlotsChanged(affected);
         }
         eraseOrphans(newer);
+    }
+
+    /** Records which replicas of the given buckets may be stored. Returns true if there are any. */
+    private boolean findStored(List<BucketDefinition> buckets) {
+        boolean found = false;
+        for (BucketDefinition bucket : buckets) {
+            if (StoredReplicas.isAny(storage, bucket)) {
+                found = true;
+                StoredReplicas.partitions(storage, bucket).stream()
+                        .filter(partition -> partition < newest.ring().partitions() && ownsPartition.test(partition))
+                        .forEach(partition -> stored.add(new ReplicaId(bucket.number(), partition)));
+            }
+        }
+        return found;
+    }
+
+    private static BitSet changedPartitions(ClusterState before, ClusterState newer) {
+        BitSet changed =
+                before == null ? new BitSet() : partitionsWithChangedFormerReplicas(before.layout(), newer.layout());
+        for (int partition = 0; partition < newer.ring().partitions(); partition++) {
+            if (before == null
+                    || before.layout().slotChangeEpoch(partition)
+                            != newer.layout().slotChangeEpoch(partition)) {
+                changed.set(partition);
+            }
+        }
+        return changed;
     }
 
     private static BitSet partitionsWithChangedFormerReplicas(Layout before, Layout newer) {
@@ -183,49 +218,72 @@ final class ReplicaRoster {
         return partitions;
     }
 
-    private void adopt(
+    /**
+     * Applies a state to one partition, and returns the peers of all of its replicas.
+     *
+     * @param hasChanged false if only the buckets that are new need a replica
+     */
+    private Set<NodeId> adopt(
             ClusterState before,
             ClusterState newer,
-            BucketDefinition bucket,
-            boolean stored,
-            boolean empty,
+            List<List<BucketDefinition>> groups,
             int partition,
-            Set<NodeId> affected) {
-        ReplicaId id = new ReplicaId(bucket.number(), partition);
-        Set<NodeId> nodes = new TreeSet<>(newer.replicaNodes(bucket, partition));
-        if (nodes.remove(self)) {
-            boolean fresh = !stored && isFresh(before, newer, partition);
-            if (!replicas.contains(id)) {
-                if (empty && (before == null || fresh) && isStable(newer, bucket, partition)) {
-                    makeIdle(id, nodes, fresh);
-                    return;
+            boolean hasChanged) {
+        Set<NodeId> peers = new TreeSet<>();
+        List<ReplicaId> unneeded = new ArrayList<>();
+        for (List<BucketDefinition> group : groups) {
+            ReplicaRole role = ReplicaRole.of(self, before, newer, group.get(0), partition);
+            peers.addAll(role.peers().all());
+            boolean keeps = role.isReplicaNode() || isExcluded(newer, partition);
+            for (BucketDefinition bucket : hasChanged ? group : createdSince(before, group)) {
+                ReplicaId id = new ReplicaId(bucket.number(), partition);
+                if (keeps) {
+                    adopt(id, bucket, role);
+                } else if (replicas.contains(id)) {
+                    unneeded.add(id);
                 }
-                boolean isFormerReplica = !newer.slots(bucket, partition).isWriter(self);
-                if (isFormerReplica && !StoredReplicas.isStored(storage, id)) {
-                    // The replica has already been dropped, possibly by an earlier incarnation, but the cluster does
-                    // not know that yet. A replica that is still stored was retained when this node was excluded, and
-                    // is handed off first.
-                    return;
-                }
-                open(id, bucket, stored);
-            } else {
-                replicas.get(id); // wakes it: a replica is not idle while its slots change
             }
-            antiEntropy.setPeers(id, peers(before, newer, bucket, partition, nodes, fresh));
+        }
+        erase(unneeded);
+        return peers;
+    }
+
+    /** A bucket's number is the epoch of its creation, so the new buckets are the last ones. */
+    private static List<BucketDefinition> createdSince(ClusterState before, List<BucketDefinition> buckets) {
+        int first = buckets.size();
+        while (first > 0 && before.bucket(buckets.get(first - 1).number()).isEmpty()) {
+            first--;
+        }
+        return buckets.subList(first, buckets.size());
+    }
+
+    private void adopt(ReplicaId id, BucketDefinition bucket, ReplicaRole role) {
+        if (role.isReplicaNode() && !replicas.contains(id)) {
+            add(id, bucket, role);
+        }
+        if (replicas.ifOpen(id) != null) {
+            antiEntropy.setPeers(id, role.peers());
             recovery.onPeersChanged(id);
-            if (lastDots.containsKey(id) && newer.slots(bucket, partition).isReader(self)) {
-                replicas.get(id).resumeActor(lastDots.remove(id));
+        }
+        if (role.isReader() && lastDots.containsKey(id)) {
+            replicas.get(id).resumeActor(lastDots.remove(id));
+        }
+    }
+
+    /**
+     * A former replica that is not stored has been dropped already, possibly by an earlier incarnation, but the cluster does not
+     * know that yet. One that is stored was retained when this node was excluded, and is handed off first.
+     */
+    private void add(ReplicaId id, BucketDefinition bucket, ReplicaRole role) {
+        if (stored.contains(id)) {
+            if (role.isWriter() || StoredReplicas.isStored(storage, id)) {
+                open(id, bucket, true);
             }
-            if (!fresh) {
-                affected.addAll(nodes);
-            }
-        } else if (replicas.contains(id)) {
-            if (isExcluded(newer, partition)) {
-                replicas.get(id); // its data is handed off later; requests in flight may still add to it
-                Set<NodeId> none = Collections.emptySet();
-                antiEntropy.setPeers(id, new ReplicaPeers(none, none, none, none, false));
-            } else {
-                erase(id);
+        } else if (role.isWriter()) {
+            replicas.addIdle(id);
+            directReads.addIdle(id);
+            if (bucket.options().linearizable()) {
+                stored.add(id); // registers are stored without opening the replica
             }
         }
     }
@@ -234,12 +292,6 @@ final class ReplicaRoster {
     private boolean isStable(ClusterState state, BucketDefinition bucket, int partition) {
         return state.layout().move(partition).isEmpty()
                 && state.slots(bucket, partition).isReader(self);
-    }
-
-    private void makeIdle(ReplicaId id, Set<NodeId> others, boolean fresh) {
-        replicas.addIdle(id);
-        directReads.addIdle(id);
-        antiEntropy.addIdle(id, others, fresh);
     }
 
     /**
@@ -265,12 +317,10 @@ final class ReplicaRoster {
 
     /** Opens an idle replica, in the state that it would have if it had never been idle. */
     void wake(ReplicaId id) {
-        ClusterState state = adopted != null && adopted.bucket(id.bucket()).isPresent() ? adopted : newest;
-        BucketDefinition bucket = state.bucket(id.bucket()).orElseThrow();
-        Set<NodeId> others = new TreeSet<>(state.replicaNodes(bucket, id.partition()));
-        others.remove(self);
+        BucketDefinition bucket = newest.bucket(id.bucket()).orElseThrow();
         open(id, bucket, false);
-        antiEntropy.activate(id, peers(state, state, bucket, id.partition(), others, true));
+        antiEntropy.activate(
+                id, ReplicaRole.of(self, newest, newest, bucket, id.partition()).peers());
     }
 
     /**
@@ -285,70 +335,10 @@ final class ReplicaRoster {
                 .isPresent();
     }
 
-    /**
-     * Returns true if the partition's replica nodes have not changed and no slot is moving, so a new bucket has no data
-     * to stream from other nodes.
-     */
-    private static boolean isFresh(ClusterState before, ClusterState newer, int partition) {
-        return before != null
-                && before.layout().slotChangeEpoch(partition) == newer.layout().slotChangeEpoch(partition)
-                && newer.layout().move(partition).isEmpty();
-    }
-
-    private ReplicaPeers peers(
-            ClusterState before,
-            ClusterState newer,
-            BucketDefinition bucket,
-            int partition,
-            Set<NodeId> others,
-            boolean fresh) {
-        ReplicaSlots slots = newer.slots(bucket, partition);
-        Set<NodeId> replicaNodes = new TreeSet<>(slots.writers());
-        replicaNodes.addAll(slots.readers());
-        replicaNodes.remove(self);
-        Optional<Move> move = newer.layout().move(partition);
-        Set<NodeId> sources = new TreeSet<>(others);
-        if (!slots.isWriter(self)) {
-            sources.clear();
-        } else if (!slots.isReader(self)) {
-            sources.retainAll(slots.readers());
-            move.filter(active -> active.phase() == MovePhase.COPYING)
-                    .flatMap(Move::outgoing)
-                    .ifPresent(outgoing ->
-                            sources.removeIf(source -> !source.equals(outgoing) && !isNearer(newer, source, outgoing)));
-        }
-        return new ReplicaPeers(others, sources, replicaNodes, possiblyReset(before, newer, partition, others), fresh);
-    }
-
-    private boolean isNearer(ClusterState state, NodeId node, NodeId than) {
-        String zone = state.zoneOf(self);
-        return zone.equals(state.zoneOf(node)) && !zone.equals(state.zoneOf(than));
-    }
-
-    /**
-     * Returns the peers that may have dropped and regained the replica since they last sent their seen-sets. That is
-     * the incoming node of a new move, or all peers if this node has skipped epochs.
-     */
-    private static Set<NodeId> possiblyReset(
-            ClusterState before, ClusterState newer, int partition, Set<NodeId> others) {
-        if (before == null
-                || before.layout().slotChangeEpoch(partition) == newer.layout().slotChangeEpoch(partition)) {
-            return Collections.emptySet();
-        }
-        if (newer.epoch() > before.epoch() + 1) {
-            return others;
-        }
-        Set<NodeId> reset = new TreeSet<>();
-        Optional<Move> move = newer.layout().move(partition);
-        if (!move.equals(before.layout().move(partition))) {
-            move.flatMap(Move::incoming).ifPresent(reset::add);
-        }
-        return reset;
-    }
-
-    private void open(ReplicaId id, BucketDefinition bucket, boolean stored) {
+    private void open(ReplicaId id, BucketDefinition bucket, boolean loads) {
+        stored.add(id);
         Actor actor = new Actor(incarnation, generations.getOrDefault(id, 0), ActorRole.REPLICA);
-        Replica replica = stored
+        Replica replica = loads
                 ? Replica.open(id, bucket, storage, actor, retirement.retiredActors(), shard.bugs())
                 : Replica.create(id, bucket, storage, actor, retirement.retiredActors(), shard.bugs());
         retirement.applyTo(replica);
@@ -361,15 +351,34 @@ final class ReplicaRoster {
         recovery.add(replica);
     }
 
-    /** Removes a replica from memory and from disk. The removal is not durable before the next sync. */
-    void erase(ReplicaId id) {
+    /** Removes replicas from memory and, in one batch, from disk. The removal is not durable before the next sync. */
+    void erase(List<ReplicaId> ids) {
         shard.commits().flush();
-        Replica replica = replicas.get(id);
-        generations.put(id, replica.generation() + 1);
         WriteBatch batch = new WriteBatch();
-        StoredReplicas.erase(id, batch);
-        directReads.remove(replica);
-        storage.apply(batch);
+        for (ReplicaId id : ids) {
+            Replica replica = replicas.ifOpen(id);
+            if (replica != null) {
+                generations.put(id, replica.generation() + 1);
+                directReads.remove(replica);
+            }
+            if (stored.contains(id)) {
+                StoredReplicas.erase(id, batch);
+            }
+        }
+        if (!batch.isEmpty()) {
+            storage.apply(batch);
+            shard.syncs().scheduleSync();
+        }
+        ids.forEach(this::forget);
+    }
+
+    private void forget(ReplicaId id) {
+        stored.remove(id);
+        Replica replica = replicas.ifOpen(id);
+        if (replica == null) {
+            dropIdle(id);
+            return;
+        }
         replicas.remove(id);
         replica.lastOwnDot().ifPresent(last -> lastDots.put(id, last));
         antiEntropy.remove(id);
@@ -378,11 +387,21 @@ final class ReplicaRoster {
         LOG.debug("Node {} has dropped replica {}", self, id);
     }
 
-    private void dropBuckets(ClusterState newer) {
+    private void dropIdle(ReplicaId id) {
+        replicas.remove(id);
+        directReads.removeIdle(id);
+    }
+
+    private Set<Long> droppedBuckets(ClusterState newer) {
         Set<Long> dropped = replicas.buckets();
+        dropped.addAll(stored.buckets());
         newer.buckets().forEach(bucket -> dropped.remove(bucket.number()));
-        for (long bucket : dropped) {
-            replicas.ofBucket(bucket).forEach(this::erase);
+        return dropped;
+    }
+
+    private void dropBuckets(ClusterState newer) {
+        for (long bucket : droppedBuckets(newer)) {
+            stored.ofBucket(bucket).forEach(id -> erase(List.of(id)));
         }
         generations.keySet().removeIf(id -> newer.bucket(id.bucket()).isEmpty());
         lastDots.keySet().retainAll(generations.keySet());
@@ -404,7 +423,8 @@ final class ReplicaRoster {
                     orphans.size());
             storage.apply(batch);
             shard.syncs().scheduleSync();
-            retained.removeAll(orphans);
+            orphans.forEach(retained::remove);
+            orphans.forEach(stored::remove);
         }
     }
 

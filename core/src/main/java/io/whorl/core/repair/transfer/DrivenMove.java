@@ -11,6 +11,7 @@ import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.ring.state.BucketGroups;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.LastCopies;
 import io.whorl.core.store.layout.ReplicaHealth;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 
 /**
@@ -51,6 +53,7 @@ final class DrivenMove {
     private final ReplicaContext shard;
     private final PlantedBugs bugs;
     private final SlotMover.TransferServices services;
+    private final Supplier<List<List<BucketDefinition>>> groups;
     private final Move move;
     private final SeenSetQueries queries;
     private final ZoneHandover zones;
@@ -71,12 +74,19 @@ final class DrivenMove {
      */
     private record InitialSeenSet(int generation, DotSet seen) {}
 
+    /** @param groups supplies the {@link BucketGroups} of the current state */
     DrivenMove(
-            ReplicaContext shard, SlotMover.TransferServices services, Move move, long slotsEpoch, long excludeAfter) {
+            ReplicaContext shard,
+            SlotMover.TransferServices services,
+            Supplier<List<List<BucketDefinition>>> groups,
+            Move move,
+            long slotsEpoch,
+            long excludeAfter) {
         this.stops = services.stops();
         this.shard = shard;
         this.bugs = shard.bugs();
         this.services = services;
+        this.groups = groups;
         this.move = move;
         this.queries = new SeenSetQueries(shard, move.partition(), slotsEpoch, services.tickNanos());
         this.zones = new ZoneHandover(shard, move, queries);
@@ -104,7 +114,7 @@ final class DrivenMove {
     }
 
     void step() {
-        List<BucketDefinition> buckets = shard.state().affectedBuckets(move);
+        List<BucketDefinition> buckets = bucketsToExamine();
         boolean done = switch (move.phase()) {
             case COPYING -> hasTakenOver(buckets, move.outgoing().orElseThrow());
             case EXCLUDED ->
@@ -123,10 +133,39 @@ final class DrivenMove {
         }
     }
 
+    /**
+     * Returns the buckets that the move affects. Those of a group that are empty here and in every response meet each condition
+     * together, so one of them stands for all.
+     */
+    private List<BucketDefinition> bucketsToExamine() {
+        List<BucketDefinition> buckets = new ArrayList<>();
+        for (List<BucketDefinition> group : groups.get()) {
+            if (shard.state().isAffected(group.get(0), move)) {
+                boolean hasEmpty = false;
+                for (BucketDefinition bucket : group) {
+                    boolean isEmpty = isIdle(bucket) && queries.isEmptyInAllResponses(bucket.number());
+                    if (!isEmpty || !hasEmpty) {
+                        buckets.add(bucket);
+                    }
+                    hasEmpty |= isEmpty;
+                }
+            }
+        }
+        return buckets;
+    }
+
+    private boolean isIdle(BucketDefinition bucket) {
+        return services.replicas().isIdle(new ReplicaId(bucket.number(), move.partition()));
+    }
+
     private boolean areRegistersSettled() {
         boolean settled = true;
-        for (BucketDefinition bucket : shard.state().affectedBuckets(move)) {
-            settled &= services.registers().areSettled(bucket, move.partition(), queries.slotsEpoch());
+        for (List<BucketDefinition> group : groups.get()) {
+            if (group.get(0).options().linearizable() && shard.state().isAffected(group.get(0), move)) {
+                for (BucketDefinition bucket : group) {
+                    settled &= services.registers().areSettled(bucket, move.partition(), queries.slotsEpoch());
+                }
+            }
         }
         return settled;
     }
@@ -299,16 +338,10 @@ final class DrivenMove {
     private boolean isHandedOn(List<BucketDefinition> buckets) {
         boolean satisfied = true;
         for (BucketDefinition bucket : buckets) {
-            Replica replica = services.replicas().get(new ReplicaId(bucket.number(), move.partition()));
-            if (replica == null || !replica.isReadable()) {
+            DotSet initialSeen = initialSeenSet(bucket);
+            if (initialSeen == null) {
                 return false;
             }
-            DotSet initialSeen = initialSeenSets.compute(
-                            bucket.number(),
-                            (bucketNumber, known) -> known != null && known.generation == replica.generation()
-                                    ? known
-                                    : new InitialSeenSet(replica.generation(), replica.seen()))
-                    .seen;
             ReplicaSlots slots = slots(bucket);
             int upToDate = 0;
             for (NodeId node : sources(slots)) {
@@ -324,6 +357,23 @@ final class DrivenMove {
             satisfied &= zones.isKeptInZone(bucket, initialSeen);
         }
         return satisfied;
+    }
+
+    /** Returns null if the replica is missing or unreadable. */
+    private DotSet initialSeenSet(BucketDefinition bucket) {
+        if (isIdle(bucket)) {
+            return DotSet.empty();
+        }
+        Replica replica = services.replicas().get(new ReplicaId(bucket.number(), move.partition()));
+        if (replica == null || !replica.isReadable()) {
+            return null;
+        }
+        return initialSeenSets.compute(
+                        bucket.number(),
+                        (bucketNumber, known) -> known != null && known.generation == replica.generation()
+                                ? known
+                                : new InitialSeenSet(replica.generation(), replica.seen()))
+                .seen;
     }
 
     /**
@@ -351,12 +401,15 @@ final class DrivenMove {
     /** Returns true if everything that the source had seen is durable here. Otherwise starts a pull or a sync. */
     private boolean hasAllDataOf(BucketDefinition bucket, NodeId source) {
         ReplicaId id = new ReplicaId(bucket.number(), move.partition());
-        Replica replica = services.replicas().get(id);
         Optional<DotSet> seen = queries.seen(source, bucket.number());
-        if (replica == null
-                || seen.isEmpty()
-                || !replica.isReadable()
-                || replica.repair().isUnsettled()) {
+        if (seen.isEmpty()) {
+            return false;
+        }
+        if (seen.get().isEmpty() && isIdle(bucket)) {
+            return true;
+        }
+        Replica replica = services.replicas().get(id);
+        if (replica == null || !replica.isReadable() || replica.repair().isUnsettled()) {
             return false;
         }
         if (!replica.seen().containsAll(seen.get())) {

@@ -6,9 +6,12 @@ import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
-import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.ring.state.BucketGroups;
+import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Drops this node's former replicas of a partition. A replica is dropped once every complete replica node has stored
@@ -20,14 +23,22 @@ import java.util.List;
 final class FormerReplicaCleanup {
     private final ReplicaContext shard;
     private final SlotMover.TransferServices services;
+    private final Supplier<List<List<BucketDefinition>>> groups;
     private final int partition;
     private final SeenSetQueries queries;
     private boolean syncing;
     private boolean dropped;
 
-    FormerReplicaCleanup(ReplicaContext shard, SlotMover.TransferServices services, int partition, long slotsEpoch) {
+    /** @param groups supplies the {@link BucketGroups} of the current state */
+    FormerReplicaCleanup(
+            ReplicaContext shard,
+            SlotMover.TransferServices services,
+            Supplier<List<List<BucketDefinition>>> groups,
+            int partition,
+            long slotsEpoch) {
         this.shard = shard;
         this.services = services;
+        this.groups = groups;
         this.partition = partition;
         this.queries = new SeenSetQueries(shard, partition, slotsEpoch, services.tickNanos());
     }
@@ -48,15 +59,7 @@ final class FormerReplicaCleanup {
             services.reports().dropped(partition, queries.slotsEpoch());
             return;
         }
-        boolean areAllErased = true;
-        for (Replica replica : formerReplicas()) {
-            if (isDrained(replica)) {
-                services.erase().accept(replica.id());
-            } else {
-                areAllErased = false;
-            }
-        }
-        if (areAllErased && !syncing) {
+        if (eraseDrained() && !syncing) {
             syncing = true;
             shard.syncs().afterSync(() -> {
                 dropped = true;
@@ -65,48 +68,57 @@ final class FormerReplicaCleanup {
         }
     }
 
-    private List<Replica> formerReplicas() {
-        ClusterState state = shard.state();
-        List<Replica> former = new ArrayList<>();
-        for (BucketDefinition bucket : state.buckets()) {
-            ReplicaId id = new ReplicaId(bucket.number(), partition);
-            Replica replica =
-                    services.replicas().isIdle(id) ? null : services.replicas().get(id);
-            if (replica != null && !state.slots(bucket, partition).isWriter(shard.self())) {
-                former.add(replica);
+    /** Erases the former replicas that no node needs, in one batch. Returns true if none is left. */
+    private boolean eraseDrained() {
+        List<ReplicaId> drained = new ArrayList<>();
+        boolean areAllDrained = true;
+        for (List<BucketDefinition> group : groups.get()) {
+            ReplicaSlots slots = shard.state().slots(group.get(0), partition);
+            if (slots.isWriter(shard.self())) {
+                continue;
+            }
+            for (BucketDefinition bucket : group) {
+                ReplicaId id = new ReplicaId(bucket.number(), partition);
+                if (!services.replicas().contains(id)) {
+                    continue;
+                }
+                if (isDrained(id, slots.readers())) {
+                    drained.add(id);
+                } else {
+                    areAllDrained = false;
+                }
             }
         }
-        return former;
+        services.erase().accept(drained);
+        return areAllDrained;
     }
 
-    private boolean isDrained(Replica replica) {
-        ReplicaId id = replica.id();
-        BucketDefinition bucket = shard.state().bucket(id.bucket()).orElseThrow();
-        List<NodeId> replicaNodes = shard.state().slots(bucket, partition).readers();
-        boolean drained = replica.isReadable() && !replicaNodes.isEmpty();
+    private boolean isDrained(ReplicaId id, List<NodeId> replicaNodes) {
+        Replica replica = services.replicas().ifOpen(id);
+        boolean isReadable = replica == null || replica.isReadable();
+        DotSet seen = replica == null ? DotSet.empty() : replica.seen();
+        boolean drained = isReadable && !replicaNodes.isEmpty();
         for (NodeId node : replicaNodes) {
-            if (!drained || !hasAllDots(node, replica)) {
+            if (!drained || !hasAllDots(node, id, seen)) {
                 drained = false;
                 queries.query(node, false);
             }
         }
-        return (drained && !services.antiEntropy().hasToPush(id, replicaNodes))
-                || (!shard.hasSpace() && isDrainedToOne(replica, replicaNodes));
+        return (drained && (replica == null || !services.antiEntropy().hasToPush(id, replicaNodes)))
+                || (!shard.hasSpace() && isReadable && isDrainedToOne(id, seen, replicaNodes));
     }
 
-    private boolean isDrainedToOne(Replica replica, List<NodeId> replicaNodes) {
-        ReplicaId id = replica.id();
-        return replica.isReadable()
-                && replicaNodes.stream()
+    private boolean isDrainedToOne(ReplicaId id, DotSet seen, List<NodeId> replicaNodes) {
+        return replicaNodes.stream()
                         .allMatch(node -> queries.durable(node, id.bucket()).isPresent())
                 && replicaNodes.stream()
-                        .anyMatch(node -> hasAllDots(node, replica)
+                        .anyMatch(node -> hasAllDots(node, id, seen)
                                 && !services.antiEntropy().hasToPush(id, List.of(node)));
     }
 
-    private boolean hasAllDots(NodeId node, Replica replica) {
-        return queries.durable(node, replica.id().bucket())
-                .filter(durable -> durable.containsAll(replica.seen()))
+    private boolean hasAllDots(NodeId node, ReplicaId id, DotSet seen) {
+        return queries.durable(node, id.bucket())
+                .filter(durable -> durable.containsAll(seen))
                 .isPresent();
     }
 }

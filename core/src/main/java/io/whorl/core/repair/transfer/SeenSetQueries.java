@@ -1,9 +1,11 @@
 package io.whorl.core.repair.transfer;
 
+import io.whorl.core.congestion.Backoff;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.version.DotSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -14,20 +16,26 @@ import java.util.TreeMap;
  */
 final class SeenSetQueries {
     private static final int RETRY_TICKS = 6;
+    private static final int MAX_RETRY_FACTOR = 8;
     private static final long REFRESH_NANOS = 3_000_000_000L;
 
     private final ReplicaContext shard;
     private final int partition;
     private final long slotsEpoch;
-    private final long retryNanos;
+    private final Backoff retries;
     private final Map<NodeId, Long> sentAt = new TreeMap<>();
-    private final Map<NodeId, MoveMessage.SeenSetsResponse> responses = new TreeMap<>();
+    private final Map<NodeId, ReportedSeenSets> responses = new TreeMap<>();
+
+    /** The queries to each node since its last response. They may still be queued, so each further one waits longer. */
+    private final Map<NodeId, Integer> unanswered = new TreeMap<>();
+
+    private record ReportedSeenSets(boolean stopped, Map<Long, MoveMessage.BucketSeenSet> byBucket) {}
 
     SeenSetQueries(ReplicaContext shard, int partition, long slotsEpoch, long tickNanos) {
         this.shard = shard;
         this.partition = partition;
         this.slotsEpoch = slotsEpoch;
-        this.retryNanos = RETRY_TICKS * tickNanos;
+        this.retries = Backoff.upToFactor(RETRY_TICKS * tickNanos, MAX_RETRY_FACTOR);
     }
 
     long slotsEpoch() {
@@ -38,7 +46,9 @@ final class SeenSetQueries {
     void query(NodeId node, boolean stop) {
         long now = shard.now();
         Long last = sentAt.get(node);
+        long retryNanos = retries.delayAfter(unanswered.getOrDefault(node, 0) - 2);
         if ((last == null || now - last >= retryNanos) && shard.isReachable(node)) {
+            unanswered.merge(node, 1, Integer::sum);
             sentAt.put(node, now);
             shard.send(node, new MoveMessage.SeenSetsRequest(partition, slotsEpoch, stop));
         }
@@ -65,7 +75,11 @@ final class SeenSetQueries {
         if (response.changed() != slotsEpoch) {
             return false;
         }
-        responses.put(from, response);
+        Map<Long, MoveMessage.BucketSeenSet> byBucket =
+                new LinkedHashMap<>(2 * response.replicas().size());
+        response.replicas().forEach(replica -> byBucket.put(replica.bucket(), replica));
+        responses.put(from, new ReportedSeenSets(response.stopped(), byBucket));
+        unanswered.remove(from);
         return true;
     }
 
@@ -86,15 +100,19 @@ final class SeenSetQueries {
         return reported(node, bucket).map(MoveMessage.BucketSeenSet::durable);
     }
 
-    private Optional<MoveMessage.BucketSeenSet> reported(NodeId node, long bucket) {
-        MoveMessage.SeenSetsResponse response = responses.get(node);
-        if (response != null) {
-            for (MoveMessage.BucketSeenSet replica : response.replicas()) {
-                if (replica.bucket() == bucket) {
-                    return Optional.of(replica);
-                }
+    /** Returns true if every response so far has reported a healthy replica of the bucket with an empty seen-set. */
+    boolean isEmptyInAllResponses(long bucket) {
+        for (ReportedSeenSets response : responses.values()) {
+            MoveMessage.BucketSeenSet replica = response.byBucket.get(bucket);
+            if (replica == null || !replica.seen().isEmpty()) {
+                return false;
             }
         }
-        return Optional.empty();
+        return true;
+    }
+
+    private Optional<MoveMessage.BucketSeenSet> reported(NodeId node, long bucket) {
+        ReportedSeenSets response = responses.get(node);
+        return Optional.ofNullable(response == null ? null : response.byBucket.get(bucket));
     }
 }

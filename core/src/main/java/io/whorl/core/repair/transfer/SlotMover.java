@@ -5,7 +5,6 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.repair.AntiEntropy;
 import io.whorl.core.repair.ReplicaRecovery;
-import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaContext;
 import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.BucketDefinition;
@@ -16,9 +15,11 @@ import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.ring.state.BucketGroups;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.store.layout.ReplicaHealth;
+import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,13 +47,18 @@ public final class SlotMover {
     private final Map<Integer, DrivenMove> driven = new TreeMap<>();
     private final Map<Integer, FormerReplicaCleanup> cleanups = new TreeMap<>();
     private final StalledMoves stalledMoves;
+
+    /** The state to which {@link #groups} belongs. */
+    private ClusterState grouped;
+
+    private List<List<BucketDefinition>> groups;
     private boolean first = true;
     private boolean ticking;
 
     /**
      * The services of the shard that moves use.
      *
-     * @param erase removes a replica from memory and from disk; not durable before the next sync
+     * @param erase removes replicas from memory and from disk; not durable before the next sync
      * @param tickNanos how often a move checks its conditions
      */
     public record TransferServices(
@@ -60,7 +66,7 @@ public final class SlotMover {
             AntiEntropy antiEntropy,
             ReplicaRecovery recovery,
             StoppedReads stops,
-            Consumer<ReplicaId> erase,
+            Consumer<List<ReplicaId>> erase,
             RegisterTransferCheck registers,
             MoveReports reports,
             long tickNanos) {}
@@ -105,14 +111,22 @@ public final class SlotMover {
                     && shard.state().driver(move).filter(shard.self()::equals).isPresent()) {
                 driven.computeIfAbsent(
                         move.partition(),
-                        candidate ->
-                                new DrivenMove(shard, services, move, layout.slotChangeEpoch(candidate), excludeAfter));
+                        candidate -> new DrivenMove(
+                                shard, services, this::groups, move, layout.slotChangeEpoch(candidate), excludeAfter));
             }
         }
         updateCleanups(layout);
         scrubber.retain(id -> layout.move(id.partition()).isPresent()
                 || layout.formerReplicas().stream().anyMatch(candidate -> candidate.partition() == id.partition()));
         tick();
+    }
+
+    private List<List<BucketDefinition>> groups() {
+        if (grouped != shard.state()) {
+            grouped = shard.state();
+            groups = BucketGroups.of(grouped);
+        }
+        return groups;
     }
 
     private void updateCleanups(Layout layout) {
@@ -133,7 +147,7 @@ public final class SlotMover {
                         partition,
                         existing != null && existing.matches(slotsEpoch)
                                 ? existing
-                                : new FormerReplicaCleanup(shard, services, partition, slotsEpoch));
+                                : new FormerReplicaCleanup(shard, services, this::groups, partition, slotsEpoch));
             }
         }
     }
@@ -218,20 +232,28 @@ public final class SlotMover {
                 .filter(to::equals)
                 .isPresent();
         List<MoveMessage.BucketSeenSet> replicas = new ArrayList<>();
-        for (BucketDefinition bucket : state.buckets()) {
-            Replica replica = services.replicas().get(new ReplicaId(bucket.number(), query.partition()));
-            if (replica != null
-                    && replica.health() == ReplicaHealth.HEALTHY
-                    && state.slots(bucket, query.partition()).isReader(shard.self())
-                    && (!(requesterIsRemoved || leavesOneCopy(to, bucket, query.partition()))
-                            || scrubber.isScrubbed(replica, query.changed()))) {
-                replicas.add(new MoveMessage.BucketSeenSet(bucket.number(), replica.seen(), replica.durable()));
+        for (List<BucketDefinition> group : groups()) {
+            if (state.slots(group.get(0), query.partition()).isReader(shard.self())) {
+                boolean scrubs = requesterIsRemoved || leavesOneCopy(to, group.get(0), query.partition());
+                group.forEach(bucket -> report(bucket.number(), query, scrubs).ifPresent(replicas::add));
             }
         }
         shard.respond(
                 to,
                 incarnation,
                 new MoveMessage.SeenSetsResponse(query.partition(), query.changed(), stopped, replicas));
+    }
+
+    /** Returns the seen-set of a complete replica, unless it is unhealthy or has yet to be scrubbed. */
+    private Optional<MoveMessage.BucketSeenSet> report(long bucket, MoveMessage.SeenSetsRequest query, boolean scrubs) {
+        ReplicaId id = new ReplicaId(bucket, query.partition());
+        if (services.replicas().isIdle(id)) {
+            return Optional.of(new MoveMessage.BucketSeenSet(bucket, DotSet.empty(), DotSet.empty()));
+        }
+        return Optional.ofNullable(services.replicas().ifOpen(id))
+                .filter(replica -> replica.health() == ReplicaHealth.HEALTHY)
+                .filter(replica -> !scrubs || scrubber.isScrubbed(replica, query.changed()))
+                .map(replica -> new MoveMessage.BucketSeenSet(bucket, replica.seen(), replica.durable()));
     }
 
     /** Returns true if the node is about to drop its copy, leaving a single replica. */

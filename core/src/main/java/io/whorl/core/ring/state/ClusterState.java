@@ -222,9 +222,12 @@ public record ClusterState(
      * @param move one of this state's moves
      */
     public List<BucketDefinition> affectedBuckets(Move move) {
-        return buckets.stream()
-                .filter(bucket -> new SlotView(this, bucket, move.partition()).isAffectedBy(move))
-                .toList();
+        return buckets.stream().filter(bucket -> isAffected(bucket, move)).toList();
+    }
+
+    /** Returns true if one of this state's moves changes the replica nodes of a bucket. */
+    public boolean isAffected(BucketDefinition bucket, Move move) {
+        return new SlotView(this, bucket, move.partition()).isAffectedBy(move);
     }
 
     /**
