@@ -131,6 +131,11 @@ public final class TransferWindow {
         return (int) Math.max(0, size - inFlight);
     }
 
+    /** Returns the bytes that may be in flight. */
+    public int size() {
+        return size;
+    }
+
     /** Returns true if a request that transfers at least this many bytes fits, or would be the only one. */
     public boolean admits(long bytes) {
         return inFlight == 0 || bytes <= freeBytes();

@@ -17,6 +17,8 @@ public sealed interface TransferMessage extends ReplicaMessage {
      * sender has synced to disk.
      *
      * @param acceptsStream true if the response may offer a partial stream instead; false from older nodes
+     * @param copiesOf the buckets whose replicas of this partition are empty on the sender, beginning with the pull's own. The
+     *     response may have {@linkplain PullResponse#copies copies} of them. An older node ignores the list
      */
     record Pull(
             long request,
@@ -25,7 +27,8 @@ public sealed interface TransferMessage extends ReplicaMessage {
             DotSet seen,
             DotSet durable,
             int maxBytes,
-            boolean acceptsStream)
+            boolean acceptsStream,
+            List<Long> copiesOf)
             implements TransferMessage, PeerRequest {
         @Override
         public Urgency urgency() {
@@ -35,7 +38,14 @@ public sealed interface TransferMessage extends ReplicaMessage {
         @Override
         public Pull mapDots(UnaryOperator<DotSet> mapper) {
             return new Pull(
-                    request, replica, fingerprint, mapper.apply(seen), mapper.apply(durable), maxBytes, acceptsStream);
+                    request,
+                    replica,
+                    fingerprint,
+                    mapper.apply(seen),
+                    mapper.apply(durable),
+                    maxBytes,
+                    acceptsStream,
+                    copiesOf);
         }
     }
 
@@ -47,6 +57,8 @@ public sealed interface TransferMessage extends ReplicaMessage {
      *     the replica
      * @param more true if the response was truncated, so that the requester must pull again
      * @param offersStream true if there are no entries, because a partial stream would be cheaper than pulls
+     * @param copies whole replicas of the first buckets that the pull has listed, instead of entries. Each has its history, its
+     *     records as entries without dots, and its dot log as entries with empty records
      */
     record PullResponse(
             long request,
@@ -56,11 +68,23 @@ public sealed interface TransferMessage extends ReplicaMessage {
             List<KeyedRecord> entries,
             boolean pruned,
             boolean more,
-            boolean offersStream)
+            boolean offersStream,
+            List<StreamResponse> copies)
             implements TransferMessage, PeerResponse {
+
+        public PullResponse {
+            for (StreamResponse copy : copies) {
+                if (copy.history() == null) {
+                    throw new IllegalArgumentException("the copy of replica " + copy.replica() + " has no history");
+                }
+            }
+        }
+
         @Override
         public long bytes() {
-            return MessageSizes.MESSAGE + MessageSizes.of(entries);
+            return MessageSizes.MESSAGE
+                    + MessageSizes.of(entries)
+                    + copies.stream().mapToLong(StreamResponse::bytes).sum();
         }
 
         @Override
@@ -73,7 +97,8 @@ public sealed interface TransferMessage extends ReplicaMessage {
                     DotMapping.mapAll(entries, entry -> entry.mapDots(mapper)),
                     pruned,
                     more,
-                    offersStream);
+                    offersStream,
+                    DotMapping.mapAll(copies, copy -> copy.mapDots(mapper)));
         }
 
         @Override
@@ -166,7 +191,7 @@ public sealed interface TransferMessage extends ReplicaMessage {
         /** Marks a page of the log, which does not repeat the history. */
         public static final ChangeHistory OMITTED = new ChangeHistory(new byte[0], DotSet.empty(), new byte[0]);
 
-        long bytes() {
+        public long bytes() {
             return (long) retirements.length + DotSetCodec.size(logged) + ages.length;
         }
 

@@ -48,6 +48,7 @@ public final class AntiEntropy {
     private final MissedDeletes missedDeletes;
     private final CatchUpLimiter permits;
     private final OtherSources otherSources;
+    private final PartitionCopies copies;
     private final RepairRateLimiter receiveLimiter;
     private final RepairThrottle throttle;
     private final Map<ReplicaId, LocalReplica> replicas = new TreeMap<>();
@@ -75,6 +76,7 @@ public final class AntiEntropy {
         this.permits = new CatchUpLimiter(shard::execute);
         this.otherSources = new OtherSources(
                 shard, this::exchanges, exchange -> peerRepair(exchange.peer()).pullNow(exchange));
+        this.copies = new PartitionCopies(shard, this::exchange);
         this.receiveLimiter = new RepairRateLimiter(settings.bytesPerSecond(), settings.batchBytes());
         this.throttle = new RepairThrottle(
                 shard.lane(), () -> shard.commits().served(), shard::requestsInFlight, settings.batchBytes());
@@ -198,20 +200,20 @@ public final class AntiEntropy {
     }
 
     /**
-     * Sends summaries and requests to the given peers without waiting for the next round, because the replicas shared
+     * Sends what is due to the given peers without waiting for the next round, because the replicas shared
      * with them have changed.
      */
     public void onSlotsChanged(Set<NodeId> peers) {
         peers.forEach(peer -> peerRepair(peer).onSlotsChanged());
     }
 
-    /** Records a seen-set that a peer has reported for a replica, and immediately pulls any missing dots. */
+    /** Records a seen-set that a peer has reported for a replica, and pulls any missing dots without waiting for a round. */
     public void pullIfMissing(ReplicaId id, NodeId peer, DotSet seen) {
         RepairExchange exchange = exchange(id, peer);
         if (exchange != null && !exchange.replica().seen().containsAll(seen)) {
             exchange.local().wake();
             exchange.marks().addPeerDots(seen, DotSet.empty());
-            peerRepair(peer).pullNow(exchange);
+            peerRepair(peer).pullAfterThisTask(exchange);
         }
     }
 
@@ -311,7 +313,7 @@ public final class AntiEntropy {
         return peerRepairs.computeIfAbsent(
                 peer,
                 peerId -> new PeerRepair(
-                        peerId, shard, requestIds, settings, permits, receiveLimiter, throttle, otherSources));
+                        peerId, shard, requestIds, settings, permits, receiveLimiter, throttle, otherSources, copies));
     }
 
     /** Lets rounds run in every interval for a while, because replicas may differ or other work depends on the rounds. */

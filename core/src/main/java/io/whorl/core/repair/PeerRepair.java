@@ -11,6 +11,7 @@ import io.whorl.core.repair.pacing.CatchUpLimiter;
 import io.whorl.core.repair.pacing.RepairRateLimiter;
 import io.whorl.core.repair.pacing.RepairThrottle;
 import io.whorl.core.replica.ReplicaContext;
+import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import java.util.LinkedHashMap;
@@ -38,6 +39,7 @@ final class PeerRepair {
     private final RepairRateLimiter limiter;
     private final RepairThrottle throttle;
     private final OtherSources otherSources;
+    private final PartitionCopies copies;
     private final RepairWindow window;
     private final SummaryExchange summaries;
     private final Map<ReplicaId, RepairExchange> exchanges = new LinkedHashMap<>();
@@ -56,6 +58,7 @@ final class PeerRepair {
     private long incarnation;
     private boolean everConnected;
     private int roundsSinceConnect;
+    private boolean sendQueued;
     private boolean retryScheduled;
     private boolean backingOff;
     private long backoffUntil;
@@ -68,7 +71,9 @@ final class PeerRepair {
             CatchUpLimiter permits,
             RepairRateLimiter limiter,
             RepairThrottle throttle,
-            OtherSources otherSources) {
+            OtherSources otherSources,
+            PartitionCopies copies) {
+        this.copies = copies;
         this.otherSources = otherSources;
         this.peer = peer;
         this.shard = shard;
@@ -158,6 +163,7 @@ final class PeerRepair {
     }
 
     private void forgetRequest(RepairExchange exchange) {
+        copies.forget(exchange);
         if (open.remove(exchange) && exchange.isRequestInFlight()) {
             limiter.spend(-settings.batchBytes());
         }
@@ -171,10 +177,16 @@ final class PeerRepair {
         changed.add(exchange);
     }
 
-    /** Sends the summaries and requests that follow from a slot change, without examining the other exchanges. */
+    /**
+     * Sends the requests that follow from a slot change, without examining the other exchanges. While further changes are to come, the
+     * summary waits for the next round: the moves need none, and each epoch would outdate it.
+     */
     void onSlotsChanged() {
         if (shard.isReachable(peer)) {
-            summaries.sendIfDue();
+            Layout layout = shard.state().layout();
+            if (!layout.hasMovesLeft() && layout.formerReplicas().isEmpty()) {
+                summaries.sendIfDue();
+            }
             changed.forEach(exchange -> enqueueIfDue(exchange, isNewlyConnected()));
             sendDueRequests();
         }
@@ -185,6 +197,18 @@ final class PeerRepair {
     void pullNow(RepairExchange exchange) {
         enqueueIfDue(exchange, true);
         sendDueRequests();
+    }
+
+    /** As {@link #pullNow}, but lets the caller add further replicas of the partition, which may share the request. */
+    void pullAfterThisTask(RepairExchange exchange) {
+        enqueueIfDue(exchange, true);
+        if (!sendQueued) {
+            sendQueued = true;
+            shard.execute(() -> {
+                sendQueued = false;
+                sendDueRequests();
+            });
+        }
     }
 
     private void enqueueIfDue(RepairExchange exchange, boolean immediately) {
@@ -338,7 +362,10 @@ final class PeerRepair {
         }
         while (open.size() < MAX_IN_FLIGHT && !due.isEmpty()) {
             RepairExchange exchange = due.poll();
-            if (!exchange.isDue() || !hasSpaceFor(exchange) || otherSources.leaveToRunningPull(exchange)) {
+            if (!exchange.isDue()
+                    || !hasSpaceFor(exchange)
+                    || otherSources.leaveToRunningPull(exchange)
+                    || copies.isAwaited(exchange)) {
                 continue;
             }
             long delay = limiter.hasCapacity(now) ? window.pauseNanos(now) : limiter.delayNanos();
@@ -353,14 +380,25 @@ final class PeerRepair {
             }
             boolean permitted = !exchange.isCatchingUp()
                     || tryAcquirePermit(exchange.replica().id());
-            if (permitted && exchange.sendNextRequest(shard, requestIds.getAsLong(), maxBytes)) {
-                open.add(exchange);
-                window.onSent(exchange, now);
-                limiter.spend(settings.batchBytes());
-            } else {
+            if (!permitted || !send(exchange, maxBytes, now)) {
                 window.onNotSent(now);
             }
         }
+    }
+
+    private boolean send(RepairExchange exchange, int allowance, long now) {
+        List<Long> copiesOf = copies.select(exchange);
+        int maxBytes = Math.max(allowance, window.allowanceForCopies(copiesOf.size()));
+        if (!exchange.sendNextRequest(shard, requestIds.getAsLong(), maxBytes, copiesOf)) {
+            return false;
+        }
+        if (!copiesOf.isEmpty()) {
+            copies.onRequested(exchange);
+        }
+        open.add(exchange);
+        window.onSent(exchange, copiesOf.size(), now);
+        limiter.spend(settings.batchBytes());
+        return true;
     }
 
     /**
@@ -413,6 +451,14 @@ final class PeerRepair {
         return matches;
     }
 
+    private boolean tryReceiveCopies(RepairExchange exchange, TransferMessage.PullResponse response) {
+        boolean matches = tryComplete(exchange, response.request(), RecordSizes.ofCopies(response.copies()));
+        if (matches) {
+            window.onCopies(exchange, response.copies(), shard.now());
+        }
+        return matches;
+    }
+
     private boolean tryComplete(RepairExchange exchange, long requestId, long bytes) {
         boolean matches = exchange.tryComplete(requestId, shard.now());
         if (matches) {
@@ -441,9 +487,17 @@ final class PeerRepair {
     }
 
     void onResponse(RepairExchange exchange, TransferMessage.PullResponse response) {
-        if (tryReceive(exchange, response.request(), response.entries())) {
+        boolean matches = response.copies().isEmpty()
+                ? tryReceive(exchange, response.request(), response.entries())
+                : tryReceiveCopies(exchange, response);
+        if (matches) {
             ReplicaId id = response.replica();
             long startedAt = shard.now();
+            if (exchange.hasRequestedCopies()) {
+                copies.forget(exchange);
+                copies.receive(exchange, response.copies());
+                copies.othersToCopy(exchange).forEach(other -> enqueueIfDue(other, true));
+            }
             boolean needsStream = exchange.onPullResponse(shard, response);
             throttle.recordStep(startedAt);
             if (needsStream && tryAcquirePermit(id)) {

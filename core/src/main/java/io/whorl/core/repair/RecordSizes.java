@@ -1,6 +1,8 @@
 package io.whorl.core.repair;
 
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
+import io.whorl.core.version.DotSetCodec;
 import io.whorl.core.version.Sibling;
 import java.util.List;
 
@@ -24,6 +26,14 @@ final class RecordSizes {
             bytes += OVERHEAD_BYTES + sibling.value().length;
         }
         return bytes;
+    }
+
+    static long ofCopies(List<TransferMessage.StreamResponse> copies) {
+        return copies.stream().mapToLong(RecordSizes::ofCopy).sum();
+    }
+
+    static long ofCopy(TransferMessage.StreamResponse copy) {
+        return OVERHEAD_BYTES + DotSetCodec.size(copy.seen()) + copy.history().bytes() + ofLog(copy.entries());
     }
 
     /** Counts a key once for each of its dots, because each is an entry of the log. */

@@ -102,6 +102,12 @@ public final class RepairExchange {
     /** Whether a request was lost since the last response. */
     private boolean retrying;
 
+    /** Whether the last pull has requested {@linkplain PartitionCopies copies}. */
+    private boolean hasRequestedCopies;
+
+    /** Whether the peer has answered such a request, and this replica has stayed empty. */
+    private boolean wasCopyDeclined;
+
     private boolean interrupted;
     private long sentAt;
     /** What late responses have added to the timeouts. */
@@ -394,6 +400,28 @@ public final class RepairExchange {
         return peerIsSource && !receiver.isOpen() && pullWanted && hasMissingDots();
     }
 
+    /** Returns true if the replica is still empty, and a {@linkplain PartitionCopies copy} of the peer's could complete it. */
+    boolean mayBeCopied() {
+        return peerIsSource
+                && !wasCopyDeclined
+                && !isOpen()
+                && !receiver.isOpen()
+                && replica.isUntouched()
+                && hasMissingDots();
+    }
+
+    boolean hasRequestedCopies() {
+        return hasRequestedCopies;
+    }
+
+    /** Called when a copy of the peer's replica has been stored, which the pull of the given exchange has brought. */
+    void onCopied(ReplicaContext shard, TransferMessage.StreamResponse copy, RepairExchange requester) {
+        catchUp.markCaughtUp(replica, shard, requester.sentAt);
+        marks.addPeerDots(copy.seen(), DotSet.empty());
+        replica.maintenance().adoptLogAges(copy.history().ages(), shard.now());
+        history.end();
+    }
+
     /** Returns about how many records the next request would transfer if its size had no limit. */
     long expectedRecords() {
         if (!peerIsSource || receiver.isOpen()) {
@@ -457,13 +485,17 @@ public final class RepairExchange {
                 && !(peerIsSource && hasMissingDots());
     }
 
-    /** Sends the most urgent request, for about {@code maxBytes} of records at most. Returns false if nothing was sent. */
-    boolean sendNextRequest(ReplicaContext shard, long id, int maxBytes) {
+    /**
+     * Sends the most urgent request, for about {@code maxBytes} of records at most. Returns false if nothing was sent.
+     *
+     * @param copiesOf the buckets that a pull lists
+     */
+    boolean sendNextRequest(ReplicaContext shard, long id, int maxBytes, List<Long> copiesOf) {
         if (peerIsSource && receiver.isOpen()) {
             return stream(shard, id, maxBytes);
         }
         if (peerIsSource && mayPull()) {
-            return pull(shard, id, maxBytes);
+            return pull(shard, id, maxBytes, copiesOf);
         }
         return wantsHistory() ? requestHistory(shard, id, maxBytes) : push(shard, id, maxBytes);
     }
@@ -479,7 +511,8 @@ public final class RepairExchange {
                         id, replica.id(), replica.fingerprint(), HIGH_KEY, bytes, null, history.wanted()));
     }
 
-    private boolean pull(ReplicaContext shard, long id, int maxBytes) {
+    private boolean pull(ReplicaContext shard, long id, int maxBytes, List<Long> copiesOf) {
+        hasRequestedCopies = !copiesOf.isEmpty();
         DotSet seen = replica.seen();
         int bytes = Math.min(maxBytes, throttle.stepBytes());
         requestBytes = bytes;
@@ -496,7 +529,8 @@ public final class RepairExchange {
                         seen,
                         replica.durable(),
                         bytes,
-                        acceptsPartialStream()));
+                        acceptsPartialStream(),
+                        copiesOf));
     }
 
     /**
@@ -584,6 +618,7 @@ public final class RepairExchange {
      * missing dots.
      */
     boolean onPullResponse(ReplicaContext shard, TransferMessage.PullResponse response) {
+        wasCopyDeclined |= hasRequestedCopies && replica.isUntouched();
         marks.addPeerDots(response.seen(), response.durable());
         List<IncomingRecord> records = new ArrayList<>(response.entries().size());
         for (ReplicaMessage.KeyedRecord entry : response.entries()) {

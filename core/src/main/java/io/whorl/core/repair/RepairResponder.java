@@ -65,13 +65,15 @@ final class RepairResponder {
             return;
         }
         long startedAt = shard.now();
-        boolean offersStream = pull.acceptsStream()
+        List<TransferMessage.StreamResponse> copies = PartitionCopies.read(shard, pull);
+        boolean offersStream = copies.isEmpty()
+                && pull.acceptsStream()
                 && partialStreams.isWorthwhile(replica, pull.seen())
                 && partialStreams.tryOffer(replica, pull.seen(), replicatedExcept(delivery.from(), replica), startedAt);
-        MissingRecords missing = offersStream
+        MissingRecords missing = offersStream || !copies.isEmpty()
                 ? new MissingRecords(List.of(), false, true)
                 : replica.repair().missing(pull.seen(), Math.min(clamp(pull.maxBytes()), throttle.stepBytes()));
-        limiter.spend(RecordSizes.of(missing.entries()));
+        limiter.spend(RecordSizes.of(missing.entries()) + RecordSizes.ofCopies(copies));
         shard.respond(
                 delivery,
                 new TransferMessage.PullResponse(
@@ -82,7 +84,8 @@ final class RepairResponder {
                         missing.entries(),
                         missing.pruned(),
                         missing.more(),
-                        offersStream));
+                        offersStream,
+                        copies));
         throttle.recordStep(startedAt);
     }
 

@@ -3,7 +3,9 @@ package io.whorl.core.repair;
 import io.whorl.core.congestion.LargeRecordTurn;
 import io.whorl.core.congestion.TransferWindow;
 import io.whorl.core.congestion.TransferWindow.WindowShare;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.ReplicaId;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -25,6 +27,9 @@ final class RepairWindow {
     /** By bucket, the recent size of a record. */
     private final Map<Long, Long> recordSizes = new TreeMap<>();
 
+    /** The recent size of a {@linkplain PartitionCopies copy}. */
+    private long copyBytes = MIN_WINDOW_BYTES;
+
     RepairWindow(LargeRecordTurn turn) {
         this.window = new TransferWindow(MIN_WINDOW_BYTES, turn);
     }
@@ -39,6 +44,12 @@ final class RepairWindow {
         // A large transfer does not fill the last gap, which would split it into ever smaller messages.
         long worthwhile = Math.min(expected, Math.max(MIN_WINDOW_BYTES, recordBytes(exchange)));
         return window.admits(worthwhile) ? (int) Math.min(window.freeBytes(), 2 * expected) : 0;
+    }
+
+    /** Returns the bytes for which an admitted pull may ask if it lists this many replicas. Their sizes vary, so there is room to spare. */
+    int allowanceForCopies(int replicas) {
+        long wanted = Math.min(PartitionCopies.MAX_BYTES, Math.max(MIN_WINDOW_BYTES, 4 * replicas * copyBytes));
+        return replicas == 0 ? 0 : (int) Math.min(window.size(), wanted);
     }
 
     private long recordBytes(RepairExchange exchange) {
@@ -65,15 +76,31 @@ final class RepairWindow {
         window.releaseUnusedTurn(now);
     }
 
-    void onSent(RepairExchange exchange, long now) {
+    /** @param copies the number of replicas that a pull has listed */
+    void onSent(RepairExchange exchange, int copies, long now) {
+        long expected = copies == 0 || exchange.isCatchingUp()
+                ? exchange.requestBytes()
+                : Math.min(exchange.requestBytes(), copies * copyBytes);
         long atLeast = exchange.expectedRecords() == 0 ? MIN_SHARE_BYTES : recordBytes(exchange);
         cancel(exchange);
-        shares.put(exchange.replica().id(), window.reserve(Math.max(atLeast, exchange.requestBytes()), now));
+        shares.put(exchange.replica().id(), window.reserve(Math.max(atLeast, expected), now));
     }
 
     void onResponse(RepairExchange exchange, long bytes, int records, long now) {
         ReplicaId id = exchange.replica().id();
         window.complete(shares.remove(id), bytes + MIN_SHARE_BYTES, now);
+        recordSize(id, bytes, records);
+    }
+
+    void onCopies(RepairExchange exchange, List<TransferMessage.StreamResponse> copies, long now) {
+        long bytes = RecordSizes.ofCopies(copies);
+        onResponse(exchange, bytes, 0, now);
+        copyBytes = Math.max(bytes / copies.size(), copyBytes / 2);
+        copies.forEach(
+                copy -> recordSize(copy.replica(), RecordSizes.ofCopy(copy), PartitionCopies.countRecords(copy)));
+    }
+
+    private void recordSize(ReplicaId id, long bytes, long records) {
         if (records > 0) {
             recordSizes.merge(id.bucket(), bytes / records, (before, latest) -> Math.max(latest, before / 2));
         }

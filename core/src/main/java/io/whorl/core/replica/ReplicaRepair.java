@@ -118,6 +118,19 @@ public final class ReplicaRepair {
     }
 
     /**
+     * Makes an {@linkplain Replica#isUntouched untouched} replica equal to a peer's, in one step that may be staged.
+     *
+     * @param entries all of the peer's records, and the entries of its dot log
+     * @param retirements the peer's encoded {@link RetirementHistory}
+     */
+    public void receiveCopy(DotSet seen, List<KeyedRecord> entries, byte[] retirements) {
+        steps.stage(() -> {
+            streams.receiveCopy(seen, entries, retirements);
+            return null;
+        });
+    }
+
+    /**
      * Abandons the stream from a peer, if there is one. The values that it delivered then have to be
      * {@linkplain #settle settled}.
      */
@@ -171,6 +184,6 @@ public final class ReplicaRepair {
 
     /** Adds a peer's whole seen-set to the local one, without its records. Used only by a planted bug. */
     public void joinSeen(DotSet peerSeen) {
-        steps.run(() -> store.joinSeen(peerSeen, new WriteBatch()));
+        steps.run(() -> store.joinSeen(peerSeen, new WriteBatch(), List.of()));
     }
 }

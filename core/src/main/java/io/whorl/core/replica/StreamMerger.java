@@ -210,6 +210,25 @@ final class StreamMerger {
         }
     }
 
+    /** See {@link ReplicaRepair#receiveCopy}. The records and the seen-set share a batch, so no range needs a context. */
+    void receiveCopy(DotSet seen, List<KeyedRecord> entries, byte[] retirements) {
+        dots.requirePossible(seen);
+        WriteBatch batch = new WriteBatch();
+        List<ByteKey> keys = new ArrayList<>();
+        for (KeyedRecord entry : entries) {
+            if (!entry.record().isEmpty()) {
+                dots.requirePossible(new IncomingRecord(entry.key(), entry.record(), DotSet.empty()));
+                Record filled = entry.record().fill(seen.bases());
+                store.store(entry.key(), Record.empty(), filled, seen, batch);
+                recentMerges.remember(entry.key(), Record.empty(), filled);
+                keys.add(new ByteKey(entry.key()));
+            }
+        }
+        store.log().addSeen(entries, seen, batch);
+        store.retirement().copyHistory(retirements, seen, batch);
+        store.joinSeen(seen, batch, keys);
+    }
+
     void abandon(NodeId peer) {
         unsettled.abandon(peer);
     }
@@ -221,7 +240,7 @@ final class StreamMerger {
             ranges.removeCovered(store.seen().join(initialSeen).bases(), batch);
         }
         unsettled.finish(peer, batch);
-        store.joinSeen(initialSeen, batch);
+        store.joinSeen(initialSeen, batch, List.of());
         unsettled.onFinished(peer);
     }
 

@@ -25,6 +25,9 @@ public final class ReplicaRetirement {
     private final PlantedBugs bugs;
     private RetirementMark mark = RetirementMark.NONE;
 
+    /** The mark of a staged step, or null. */
+    private RetirementMark stagedMark;
+
     /** Null if the stored history says the same. Only a follower that is behind a retirement needs it. */
     private RetirementHistory cachedHistory;
 
@@ -54,6 +57,18 @@ public final class ReplicaRetirement {
         mark = stored;
     }
 
+    /** Called when the batch of {@link #advance} has been staged, or with null when it is discarded. */
+    void onStaged(RetirementMark staged) {
+        stagedMark = staged;
+    }
+
+    /** Called when the staged changes have been applied. */
+    void committed() {
+        if (stagedMark != null) {
+            mark = stagedMark;
+        }
+    }
+
     public RetirementHistory history() {
         return cachedHistory == null ? RetirementHistory.recover(id, storage) : cachedHistory;
     }
@@ -66,6 +81,14 @@ public final class ReplicaRetirement {
             received.write(id, batch);
             store.apply(batch, store.seen());
             cachedHistory = null;
+        }
+    }
+
+    /** Adds a peer's history to the batch that gives an empty replica that peer's seen-set. */
+    public void copyHistory(byte[] encoded, DotSet seen, WriteBatch batch) {
+        RetirementHistory received = RetirementHistory.decode(encoded);
+        if (received.reachesFurtherThan(RetirementHistory.NONE, seen)) {
+            received.write(id, batch);
         }
     }
 

@@ -190,6 +190,7 @@ public final class ReplicaStore {
     /** Called when the staged changes are stored or obsolete. */
     public void committed() {
         onApplied();
+        retirement.committed();
         forgetStaged();
     }
 
@@ -204,6 +205,7 @@ public final class ReplicaStore {
         seenBefore = null;
         usedMarkStoredBefore = false;
         records.forgetStaged();
+        retirement.onStaged(null);
     }
 
     /** Resets the state in memory to the state on disk, after a batch or staged changes could not be stored. */
@@ -433,6 +435,11 @@ public final class ReplicaStore {
         return stripped;
     }
 
+    /** Returns false if the expiry index is known to be empty. */
+    public boolean mayHaveExpiries() {
+        return hasExpiries;
+    }
+
     public long unsweptExpiry() {
         return unsweptExpiry;
     }
@@ -540,13 +547,21 @@ public final class ReplicaStore {
         changed();
     }
 
-    /** Adds a peer's whole seen-set to the local one, and applies the batch. */
-    public void joinSeen(DotSet peerSeen, WriteBatch batch) {
+    /**
+     * Adds a peer's whole seen-set to the local one, and applies the batch.
+     *
+     * @param written the keys of the records in the batch
+     */
+    public void joinSeen(DotSet peerSeen, WriteBatch batch, Collection<ByteKey> written) {
         DotSet after = seen.join(peerSeen);
         log.checkpoint(peerSeen.minus(seen), after, batch);
         RetirementMark next = retirement.advance(after, batch);
-        commit(batch, after, List.of());
-        retirement.onStored(next);
+        commit(batch, after, written);
+        if (isStaging()) {
+            retirement.onStaged(next);
+        } else {
+            retirement.onStored(next);
+        }
     }
 
     /** Moves dots from the log to the checkpoint. */

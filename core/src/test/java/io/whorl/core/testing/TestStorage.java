@@ -12,11 +12,13 @@ import io.whorl.core.spi.WriteBatch.BatchOperation;
 import io.whorl.core.store.StoredSize;
 import io.whorl.core.version.ByteKey;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
@@ -179,9 +181,10 @@ public final class TestStorage implements StorageEngine {
     public Cursor scan(Space space, byte[] from, byte[] to) {
         check();
         scans++;
-        TreeMap<ByteKey, byte[]> all = new TreeMap<>(spaces.get(space).tailMap(new ByteKey(from), true));
+        SortedMap<ByteKey, byte[]> tail = spaces.get(space).tailMap(new ByteKey(from));
+        ByteKey end = to == null ? null : new ByteKey(Arrays.compareUnsigned(from, to) < 0 ? to : from);
         Iterator<Map.Entry<ByteKey, byte[]>> entries =
-                (to == null ? all : all.headMap(new ByteKey(to))).entrySet().iterator();
+                new TreeMap<>(end == null ? tail : tail.headMap(end)).entrySet().iterator();
         return new Cursor() {
             private Map.Entry<ByteKey, byte[]> at;
 

@@ -135,7 +135,8 @@ final class ReplicaMessageCodec {
                 .setSeen(FieldCodec.dots(m.seen()))
                 .setDurable(FieldCodec.dots(m.durable()))
                 .setMaxBytes(m.maxBytes())
-                .setAcceptsStream(m.acceptsStream());
+                .setAcceptsStream(m.acceptsStream())
+                .addAllCopiesOf(m.copiesOf());
     }
 
     private static Wire.PullAnswer.Builder encode(PullResponse m) {
@@ -147,7 +148,9 @@ final class ReplicaMessageCodec {
                 .addAllEntries(FieldCodec.entries(m.entries()))
                 .setPruned(m.pruned())
                 .setMore(m.more())
-                .setOffersStream(m.offersStream());
+                .setOffersStream(m.offersStream())
+                .addAllCopies(
+                        m.copies().stream().map(copy -> encode(copy).build()).toList());
     }
 
     private static Wire.Stream.Builder encode(Stream m) {
@@ -420,7 +423,8 @@ final class ReplicaMessageCodec {
                 FieldCodec.dots(m.getSeen()),
                 FieldCodec.dots(m.getDurable()),
                 FieldCodec.nonNegative(m.getMaxBytes(), "a limit in bytes"),
-                m.getAcceptsStream());
+                m.getAcceptsStream(),
+                List.copyOf(m.getCopiesOfList()));
     }
 
     private static PullResponse decode(Wire.PullAnswer m) {
@@ -432,7 +436,8 @@ final class ReplicaMessageCodec {
                 FieldCodec.decodeEntries(m.getEntriesList()),
                 m.getPruned(),
                 m.getMore(),
-                m.getOffersStream());
+                m.getOffersStream(),
+                m.getCopiesList().stream().map(ReplicaMessageCodec::decode).toList());
     }
 
     private static Stream decode(Wire.Stream m) {

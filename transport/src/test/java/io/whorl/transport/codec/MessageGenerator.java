@@ -84,9 +84,25 @@ public final class MessageGenerator extends ValueGenerator {
             this::crossZoneReplicate,
             () -> new CrossZoneMessage.DirectAcknowledge(forwardDone(replica()), number()),
             () -> new ReplicaMessage.ForwardFailed(number(), replica(), failure()),
-            () -> new TransferMessage.Pull(number(), replica(), number(), dots(), dots(), upTo(1 << 24), flag()),
+            () -> new TransferMessage.Pull(
+                    number(),
+                    replica(),
+                    number(),
+                    dots(),
+                    dots(),
+                    upTo(1 << 24),
+                    flag(),
+                    flag() ? List.of() : List.of(number(), number())),
             () -> new TransferMessage.PullResponse(
-                    number(), replica(), dots(), dots(), entries(), flag(), flag(), flag()),
+                    number(),
+                    replica(),
+                    dots(),
+                    dots(),
+                    entries(),
+                    flag(),
+                    flag(),
+                    flag(),
+                    flag() ? List.of() : List.of(streamResponse(true))),
             () -> new TransferMessage.Stream(
                     number(),
                     replica(),
@@ -95,15 +111,7 @@ public final class MessageGenerator extends ValueGenerator {
                     upTo(1 << 24),
                     flag() ? null : dots(),
                     flag() ? null : dots()),
-            () -> new TransferMessage.StreamResponse(
-                    number(),
-                    replica(),
-                    dots(),
-                    entries(),
-                    flag() ? null : bytes(),
-                    dots(),
-                    flag(),
-                    flag() ? null : new TransferMessage.ChangeHistory(bytes(), dots(), bytes())),
+            () -> streamResponse(flag()),
             () -> new ScanMessage.ScanKeys(
                     number(),
                     replica(),
@@ -487,5 +495,17 @@ public final class MessageGenerator extends ValueGenerator {
             all.add(update());
         }
         return all;
+    }
+
+    private TransferMessage.StreamResponse streamResponse(boolean withHistory) {
+        return new TransferMessage.StreamResponse(
+                number(),
+                replica(),
+                dots(),
+                entries(),
+                flag() ? null : bytes(),
+                dots(),
+                flag(),
+                withHistory ? new TransferMessage.ChangeHistory(bytes(), dots(), bytes()) : null);
     }
 }

@@ -93,7 +93,27 @@ public final class SafeStopCheck {
             LOG.info("node {}: no other node should be stopped yet, since {}", node.id(), reason);
         }
         long maxDelayNanos = requestId == 0 ? MAX_LOCAL_POLL_TICKS * node.moveTickNanos() : MAX_POLL_NANOS;
-        lane.schedule(delayNanos, () -> poll(Math.min(maxDelayNanos, delayNanos + delayNanos / 2)));
+        pollAfter(delayNanos, Math.min(maxDelayNanos, delayNanos + delayNanos / 2));
+    }
+
+    /** The delays space the requests. The next poll comes sooner if what the check waits for has happened. */
+    private void pollAfter(long delayNanos, long nextDelayNanos) {
+        long stepNanos = Math.min(delayNanos, node.moveTickNanos());
+        lane.schedule(stepNanos, () -> {
+            if (stepNanos == delayNanos
+                    || node.state().filter(this::isObstacleGone).isPresent()) {
+                poll(nextDelayNanos);
+            } else {
+                pollAfter(delayNanos - stepNanos, nextDelayNanos);
+            }
+        });
+    }
+
+    private boolean isObstacleGone(ClusterState state) {
+        if (requestId == 0) {
+            return haveMovesEnded(state) && state.unremovedIds().stream().allMatch(node::isReachable);
+        }
+        return pendingMembers(state).isEmpty() && reportedObstacle(state).isEmpty();
     }
 
     private Optional<String> obstacle() {
@@ -147,29 +167,32 @@ public final class SafeStopCheck {
         if (requestId == 0) {
             return requestReports(state, "the members have not reported the state of their data yet");
         }
-        List<NodeId> pending = state.members().stream()
-                .map(Member::id)
-                .filter(member -> dataReports.response(member, requestId).isEmpty())
-                .toList();
+        List<NodeId> pending = pendingMembers(state);
         if (!pending.isEmpty() && (retries < MAX_RETRIES || mayStillRespond(pending))) {
             retries++;
             pending.forEach(member -> dataReports.requestReport(member, requestId));
             return Optional.of(
                     "member " + state.describe(pending.get(0)) + " has not reported the state of its data yet");
         }
+        return reportedObstacle(state).flatMap(obstacle -> requestReports(state, obstacle));
+    }
+
+    private List<NodeId> pendingMembers(ClusterState state) {
+        return state.memberIds().stream()
+                .filter(member -> dataReports.response(member, requestId).isEmpty())
+                .toList();
+    }
+
+    private Optional<String> reportedObstacle(ClusterState state) {
         for (Member member : state.members()) {
             DataReport report = dataReports.response(member.id(), requestId).orElse(null);
             if (report != null && report.incompleteReplicas() > 0) {
-                return requestReports(
-                        state,
-                        report.incompleteReplicas() + " replicas of member " + state.describe(member.id())
-                                + " have not caught up yet");
+                return Optional.of(report.incompleteReplicas() + " replicas of member " + state.describe(member.id())
+                        + " have not caught up yet");
             }
             if (report != null && report.hints() > 0) {
-                return requestReports(
-                        state,
-                        "member " + state.describe(member.id()) + " keeps " + report.hints()
-                                + " hints that it has not handed off yet");
+                return Optional.of("member " + state.describe(member.id()) + " keeps " + report.hints()
+                        + " hints that it has not handed off yet");
             }
         }
         return checkInMemoryCopies(state);
@@ -206,12 +229,10 @@ public final class SafeStopCheck {
                 if (bucket != null
                         && keyCount.keys() > 0
                         && Math.min(bucket.options().replicas(), state.members().size()) == 1) {
-                    return requestReports(
-                            state,
-                            "bucket '" + bucket.name() + "' has one copy of each key, and member "
-                                    + state.describe(member.id()) + " keeps about " + keyCount.keys()
-                                    + " of them in memory: give the bucket more replicas,"
-                                    + " or give the members data directories");
+                    return Optional.of("bucket '" + bucket.name() + "' has one copy of each key, and member "
+                            + state.describe(member.id()) + " keeps about " + keyCount.keys()
+                            + " of them in memory: give the bucket more replicas,"
+                            + " or give the members data directories");
                 }
             }
         }

@@ -31,6 +31,7 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
     /** By bucket number. */
     private final Map<Long, BucketShare> shares = new TreeMap<>();
 
+    private long adoptedEpoch;
     private boolean overflowing;
 
     /** @param lane the index of the shard's lane */
@@ -60,14 +61,21 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
                 usages.forget(number);
             }
         }
+        int knownShares = shares.size();
         for (BucketDefinition bucket : state.buckets()) {
             bucket.options().maxBytes().ifPresent(maxBytes -> bound(bucket.number(), maxBytes));
         }
         if (!shares.isEmpty()) {
             int capacity = MIN_LISTED_KEYS / state.ring().partitions() / shares.size();
             shares.values().forEach(share -> share.setMinCapacity(Math.max(MIN_LISTED_KEYS_PER_REPLICA, capacity)));
-            shard.replicas().openReplicas().forEach(this::onOpened);
+            for (Replica replica : shard.replicas().openReplicas()) {
+                if (shares.size() > knownShares
+                        || state.layout().slotChangeEpoch(replica.id().partition()) > adoptedEpoch) {
+                    onOpened(replica);
+                }
+            }
         }
+        adoptedEpoch = state.epoch();
     }
 
     private void bound(long bucket, long maxBytes) {
@@ -89,7 +97,7 @@ public final class Evictor implements ReplicaRegistry.ReplicaObserver {
         if (share == null) {
             return;
         }
-        if (shard.slots(replica.id(), replica.bucket()).slots().isWriter(shard.self())) {
+        if (shard.state().slots(replica.bucket(), replica.id().partition()).isWriter(shard.self())) {
             share.add(replica);
         } else {
             share.remove(replica.id().partition());

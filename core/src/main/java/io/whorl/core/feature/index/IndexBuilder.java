@@ -54,6 +54,9 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
     /** The replicas that have an index to build or a filter to fill. */
     private final TreeMap<ReplicaId, Replica> pending = new TreeMap<>();
 
+    /** The definitions that all open replicas know; null at first. */
+    private List<BucketDefinition> definedBuckets;
+
     private long availableFilterBytes;
     private long lastStepNanos;
     private boolean scheduled;
@@ -111,8 +114,11 @@ public final class IndexBuilder implements ReplicaRegistry.ReplicaObserver {
     /** Applies the cluster state that the shard and its replicas have adopted. */
     public void onStateAdopted() {
         if (shard.state().level() >= ClusterLevel.INDEXES) {
-            shard.replicas().openReplicas().forEach(this::define);
-            mayHaveDropped = true;
+            if (!shard.state().buckets().equals(definedBuckets)) {
+                definedBuckets = shard.state().buckets();
+                shard.replicas().openReplicas().forEach(this::define);
+                mayHaveDropped = true;
+            }
             runRound();
         }
     }

@@ -134,7 +134,7 @@ public final class ClusterHost implements ClusterLink {
         }
         // Callers see the state last, so that a request based on it reaches its lane after the state does.
         context.setState(newer);
-        moves.onStateChanged();
+        moves.onStateChanged(newer);
         formerPeers.onStateChanged(newer);
         dataReports.forgetDropped(newer);
         if (previous == null) {

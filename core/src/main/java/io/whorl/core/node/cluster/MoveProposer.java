@@ -59,6 +59,7 @@ final class MoveProposer implements MoveReports {
     private final HintBudget hintBudget;
     private final Lane lane;
     private final RandomSource random;
+    private final MoveLimit limit;
     private final MoveWaves waves = new MoveWaves();
     private final Set<ClusterChange.MoveId> finished = new LinkedHashSet<>();
     private final TreeMap<Integer, Long> dropped = new TreeMap<>();
@@ -70,12 +71,14 @@ final class MoveProposer implements MoveReports {
 
     private boolean inFlight;
     private boolean scheduled;
+    private boolean polling;
     private int failures;
 
     MoveProposer(NodeContext context, ClusterHost cluster, HintBudget hintBudget) {
         this.context = context;
         this.cluster = cluster;
         this.hintBudget = hintBudget;
+        this.limit = new MoveLimit(context.options());
         this.lane = context.guardedLane();
         this.droppedReportedAt = lane.nanoTime();
         this.random = context.ports().random().fork("moves");
@@ -124,7 +127,8 @@ final class MoveProposer implements MoveReports {
     // ---- called on the cluster lane
 
     /** Schedules the next step after a cluster state change. */
-    void onStateChanged() {
+    void onStateChanged(ClusterState newer) {
+        limit.onLayout(newer.layout(), lane.nanoTime());
         scheduleStep(BATCH_DELAY_NANOS);
     }
 
@@ -154,9 +158,13 @@ final class MoveProposer implements MoveReports {
         }
         Optional<ClusterChange> revocation = cluster.ephemeralLeave().revocation(state);
         Optional<ClusterChange> next = revocation.or(() -> nextChange(state));
-        if (next.isEmpty() && isLeaving()) {
+        if (next.isEmpty() && isLeaving() && !polling) {
             // Poll, because no new epoch signals that the last hint has been handed off.
-            scheduleStep(LEAVING_POLL_TICKS * context.options().nanos(NodeOptions.MOVE_TICK));
+            polling = true;
+            lane.schedule(LEAVING_POLL_TICKS * context.options().nanos(NodeOptions.MOVE_TICK), () -> {
+                polling = false;
+                scheduleStep(0);
+            });
         }
         next.ifPresent(change -> {
             inFlight = true;
@@ -244,14 +252,13 @@ final class MoveProposer implements MoveReports {
                 return Optional.of(change);
             }
         }
-        ClusterChange begin =
-                new ClusterChange.BeginMoves(self, context.options().get(NodeOptions.MOVES_AT_ONCE));
+        ClusterChange begin = new ClusterChange.BeginMoves(self, limit.get());
         if (cluster.ephemeralLeave().hasGivenUp()) {
             return Optional.empty();
         }
         if (state.epoch() != nothingToBeginIn
                 && (layout.target().isPresent() || !layout.resizes().isEmpty())
-                && countMoves(layout, self) < context.options().get(NodeOptions.MOVES_AT_ONCE)
+                && countMoves(layout, self) < limit.get()
                 && state.after(begin).verdict() == ClusterChange.APPLIED) {
             return Optional.of(begin);
         }

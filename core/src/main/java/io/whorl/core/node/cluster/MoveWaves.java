@@ -13,11 +13,14 @@ import java.util.Set;
  *
  * <p>A move waits for its wave after its data has been copied, and before the old owner stops serving reads. The wait
  * therefore interrupts no reads. A wave begins when half of the moves are waiting, so the other half keeps the links busy
- * until new moves have started.
+ * until new moves have started. Small slots are copied faster than an epoch is agreed, so they all end in one wave.
  */
 final class MoveWaves {
     /** Keeps slow or stalled moves from holding up the others. */
     private static final long MAX_WAIT_NANOS = 3_000_000_000L;
+
+    /** How long half of the moves wait for the other half. */
+    private static final long MIN_WAIT_NANOS = 500_000_000L;
 
     /** How long the moves of a wave that are ready to end wait for the rest of it. */
     private static final long MAX_STRAGGLE_NANOS = 250_000_000L;
@@ -65,9 +68,12 @@ final class MoveWaves {
     }
 
     private boolean isDue(int unreleased, long now) {
-        return !waiting.isEmpty()
-                && (2 * waiting.size() >= unreleased
-                        || now - waiting.values().iterator().next() >= MAX_WAIT_NANOS);
+        if (waiting.isEmpty()) {
+            return false;
+        }
+        long waitedNanos = now - waiting.values().iterator().next();
+        return waiting.size() >= unreleased
+                || waitedNanos >= (2 * waiting.size() >= unreleased ? MIN_WAIT_NANOS : MAX_WAIT_NANOS);
     }
 
     /** Returns true if the given moves should wait, because further moves of their wave are about to be finished. */

@@ -10,6 +10,7 @@ import io.whorl.core.message.Message;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.RetirementMessage.ReplicaFingerprint;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.repair.retirement.DotResolver;
 import io.whorl.core.repair.retirement.FrozenDotCheck;
@@ -120,6 +121,10 @@ public final class LaneRetirement {
         DotSet unconfirmed = FrozenDotCheck.doubtful(message, retirements, asOf);
         if (bugs.has(PlantedBug.CLOSED_WITHOUT_FREEZE)) {
             return true;
+        }
+        if (message instanceof TransferMessage.PullResponse response
+                && !response.copies().stream().allMatch(copy -> accepts(copy, asOf))) {
+            return false;
         }
         if (unconfirmed.isEmpty()) {
             return true;

@@ -87,7 +87,7 @@ final class LaneStatusReporter {
             logged += replica.logged().size();
             owed += replica.owed().size();
         }
-        gauges.set(Gauge.REPLICAS, replicas.size());
+        publishReplicaCount();
         gauges.set(Gauge.REPLICAS_IN_DOUBT, quarantined);
         gauges.set(Gauge.REPLICAS_CATCHING_UP, catchingUp());
         gauges.set(Gauge.DOTS_LOGGED, owed);
@@ -95,6 +95,11 @@ final class LaneStatusReporter {
         if (rounds++ % ROUNDS_PER_LAG_UPDATE == 0) {
             publishLag();
         }
+    }
+
+    /** Updates the gauge that a new cluster state changes, without visiting any replica. */
+    void publishReplicaCount() {
+        gauges.set(Gauge.REPLICAS, replicas.size());
     }
 
     private void publishLag() {

@@ -360,8 +360,8 @@ final class ReplicaRoster {
             if (replica != null) {
                 generations.put(id, replica.generation() + 1);
                 directReads.remove(replica);
-            }
-            if (stored.contains(id)) {
+                replica.erase(batch);
+            } else if (stored.contains(id)) {
                 StoredReplicas.erase(id, batch);
             }
         }

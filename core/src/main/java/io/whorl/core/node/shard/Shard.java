@@ -448,8 +448,9 @@ public final class Shard {
         directReads.resume(newer, context::hasStopped);
         requests.onStateChanged(newer);
         onQuarantine();
-        statusReporter.publish();
+        statusReporter.publishReplicaCount();
         if (first) {
+            statusReporter.publish();
             repairScheduler.start();
             vacancies.declareIfStarting(context.peerIncarnations().keySet());
         }

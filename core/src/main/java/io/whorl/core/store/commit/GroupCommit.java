@@ -129,6 +129,11 @@ public final class GroupCommit {
      */
     public void execute(Step step) {
         served++;
+        executeUncounted(step);
+    }
+
+    /** As {@link #execute}, for a step that no caller waits for. It does not count as {@linkplain #served served}. */
+    public void executeUncounted(Step step) {
         staging = true;
         try {
             step.change();

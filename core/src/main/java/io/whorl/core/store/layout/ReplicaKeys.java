@@ -17,8 +17,10 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -350,12 +352,47 @@ public final class ReplicaKeys {
         batch.deleteRange(Space.META, prefix, ByteKey.endOfPrefix(prefix));
     }
 
+    /** The kinds of entries that most replicas do not have. */
+    public enum OptionalEntries {
+        OWN_CONTEXTS(OWN_CONTEXT),
+        STREAMS(STREAMED),
+        EXPIRIES(EXPIRY),
+        INDEXES(INDEX_ENTRY, BUILD_MARK),
+        REGISTERS(PROMISE, REGISTER);
+
+        private final BitSet tags = new BitSet();
+
+        OptionalEntries(byte... tags) {
+            for (byte tag : tags) {
+                this.tags.set(tag);
+            }
+        }
+    }
+
     /** Removes all data of a replica. */
     public static void erase(ReplicaId replica, WriteBatch batch) {
+        erase(replica, EnumSet.noneOf(OptionalEntries.class), batch);
+    }
+
+    /**
+     * Removes all data of a replica with as few ranges as possible, because even an empty one burdens the storage engine.
+     *
+     * @param absent the kinds of which the replica is known to have no entry
+     */
+    public static void erase(ReplicaId replica, Set<OptionalEntries> absent, WriteBatch batch) {
         byte[] prefix = replica(replica);
         batch.deleteRange(Space.RECORDS, prefix, ByteKey.endOfPrefix(prefix));
         batch.deleteRange(Space.DOTS, prefix, ByteKey.endOfPrefix(prefix));
-        erase(replica, TAGS, batch);
+        BitSet skipped = new BitSet();
+        absent.forEach(kind -> skipped.or(kind.tags));
+        for (byte tag : TAGS) {
+            byte[] tagged = tagged(tag, replica, 0);
+            if (tag == USED || tag == ORIGIN) {
+                batch.delete(Space.META, tagged);
+            } else if (!skipped.get(tag)) {
+                batch.deleteRange(Space.META, tagged, ByteKey.endOfPrefix(tagged));
+            }
+        }
     }
 
     /**

@@ -15,13 +15,23 @@ class MoveWavesTest {
     @Test
     void a_wave_is_due_when_half_of_the_moves_are_copied() {
         waves.onCopied(move(0), 0);
-        assertThat(waves.update(moves(0, 4), 0)).isFalse();
+        assertThat(waves.update(moves(0, 4), SECOND)).isFalse();
 
         waves.onCopied(move(2), 0);
-        assertThat(waves.update(moves(0, 4), 0)).isTrue();
+        assertThat(waves.update(moves(0, 4), SECOND)).isTrue();
         assertThat(moves(0, 4)).noneMatch(waves::isReleased);
         waves.begin(0);
         assertThat(moves(0, 4)).filteredOn(waves::isReleased).containsExactly(move(0), move(2));
+    }
+
+    @Test
+    void moves_that_are_copied_within_moments_share_one_wave() {
+        moves(0, 3).forEach(move -> waves.onCopied(move, 0));
+        assertThat(waves.update(moves(0, 4), SECOND / 10)).isFalse();
+
+        waves.onCopied(move(3), SECOND / 10);
+
+        assertThat(waves.update(moves(0, 4), SECOND / 10)).isTrue();
     }
 
     @Test

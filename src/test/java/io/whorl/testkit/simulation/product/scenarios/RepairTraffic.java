@@ -29,7 +29,10 @@ final class RepairTraffic implements MessageObserver {
 
     private static long bytesOf(Message message) {
         if (message instanceof TransferMessage.PullResponse response) {
-            return bytesOf(response.entries());
+            return bytesOf(response.entries())
+                    + response.copies().stream()
+                            .mapToLong(RepairTraffic::bytesOf)
+                            .sum();
         }
         return message instanceof TransferMessage.StreamResponse response ? bytesOf(response.entries()) : 0;
     }
