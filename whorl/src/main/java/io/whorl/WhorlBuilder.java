@@ -300,7 +300,8 @@ public final class WhorlBuilder {
     /**
      * Sets the maximum number of concurrent slot moves in which this node takes part. Moves end in waves of half this
      * number, and each wave briefly delays requests. A lower number leaves fewer slots in transition at a time, but
-     * needs more waves. From 1 to 1,000; default 32.
+     * needs more waves. From 1 to 1,000. By default, the limit is 32, and rises to at most 256 while slots are so small
+     * that a wave ends within two seconds.
      */
     public WhorlBuilder movesAtOnce(int moves) {
         return set(NodeOptions.MOVES_AT_ONCE, moves);

@@ -11,7 +11,6 @@ import io.whorl.core.ring.Move;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.store.commit.GroupCommit;
-import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.records.RecordPage;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
@@ -33,7 +32,8 @@ final class PartitionCopies {
     /** The limit for the copies of one response, which are read in one step and stored in another. */
     static final int MAX_BYTES = 64 << 10;
 
-    private static final int MAX_RECORDS_PER_REPLICA = 256;
+    /** Applies to the records and to the dot log. */
+    private static final int MAX_ENTRIES_PER_REPLICA = 256;
 
     private final ReplicaContext shard;
     private final BiFunction<ReplicaId, NodeId, RepairExchange> exchanges;
@@ -77,10 +77,10 @@ final class PartitionCopies {
 
     private static Optional<StreamResponse> read(Replica replica, long request, int maxBytes, long now) {
         // An unfinished stream leaves values and contexts that the seen-set does not account for.
-        if (replica.repair().hasUnfinishedStream() || replica.logged().size() > maxBytes / ReplicaKeys.DOT_BYTES) {
+        if (replica.repair().hasUnfinishedStream() || replica.logged().size() > MAX_ENTRIES_PER_REPLICA) {
             return Optional.empty();
         }
-        RecordPage page = replica.repair().page(null, MAX_RECORDS_PER_REPLICA, maxBytes);
+        RecordPage page = replica.repair().page(null, MAX_ENTRIES_PER_REPLICA, maxBytes);
         if (page.upTo() != null) {
             return Optional.empty();
         }

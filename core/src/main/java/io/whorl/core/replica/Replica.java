@@ -12,12 +12,12 @@ import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.ReplicaStore;
 import io.whorl.core.store.RetirementRules;
+import io.whorl.core.store.StoredReplicas;
 import io.whorl.core.store.commit.GroupCommit;
 import io.whorl.core.store.commit.SyncScheduler;
 import io.whorl.core.store.health.HealthTracker;
 import io.whorl.core.store.keyindex.KeyIndexBudget;
 import io.whorl.core.store.layout.ReplicaHealth;
-import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.store.records.RecordPage;
 import io.whorl.core.store.records.RecordRange;
 import io.whorl.core.store.seen.LogRetention;
@@ -29,11 +29,9 @@ import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.core.version.Sibling;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -298,20 +296,7 @@ public final class Replica implements SyncScheduler.Participant {
 
     /** Adds the removal of all of the replica's data to a batch. No change may be staged. */
     public void erase(WriteBatch batch) {
-        Set<ReplicaKeys.OptionalEntries> absent = EnumSet.allOf(ReplicaKeys.OptionalEntries.class);
-        absent.removeIf(kind -> health() != ReplicaHealth.HEALTHY || mayHave(kind));
-        ReplicaKeys.erase(id, absent, batch);
-    }
-
-    private boolean mayHave(ReplicaKeys.OptionalEntries kind) {
-        return switch (kind) {
-            case OWN_CONTEXTS -> store.lastOwnContext() > 0;
-            case STREAMS -> repair.hasUnfinishedStream();
-            case EXPIRIES -> store.mayHaveExpiries();
-            case INDEXES ->
-                !store.fieldIndexes().isEmpty() || store.fieldIndexes().mayHaveDropped();
-            case REGISTERS -> bucket.options().linearizable();
-        };
+        StoredReplicas.erase(id, bucket, store, repair.hasUnfinishedStream(), batch);
     }
 
     /** Returns the generation: how often the replica has started to rebuild itself in this incarnation. */

@@ -436,7 +436,7 @@ public final class ReplicaStore {
     }
 
     /** Returns false if the expiry index is known to be empty. */
-    public boolean mayHaveExpiries() {
+    boolean mayHaveExpiries() {
         return hasExpiries;
     }
 

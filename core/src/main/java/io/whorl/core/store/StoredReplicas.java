@@ -6,9 +6,12 @@ import io.whorl.core.ring.Ring;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageFailure;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.store.layout.ReplicaKeys;
 import java.util.BitSet;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 /** Finds and erases whole replicas in a storage engine, whether or not they are open. */
 public final class StoredReplicas {
@@ -56,5 +59,25 @@ public final class StoredReplicas {
      */
     public static void erase(ReplicaId id, WriteBatch batch) {
         ReplicaKeys.erase(id, batch);
+    }
+
+    /** As {@link #erase(ReplicaId, WriteBatch)}, for an open replica. A healthy one knows which kinds of entries it cannot have. */
+    public static void erase(
+            ReplicaId id, BucketDefinition bucket, ReplicaStore store, boolean hasUnfinishedStream, WriteBatch batch) {
+        Set<ReplicaKeys.OptionalEntries> absent = EnumSet.noneOf(ReplicaKeys.OptionalEntries.class);
+        for (ReplicaKeys.OptionalEntries kind : ReplicaKeys.OptionalEntries.values()) {
+            boolean mayExist = switch (kind) {
+                case OWN_CONTEXTS -> store.lastOwnContext() > 0;
+                case STREAMS -> hasUnfinishedStream;
+                case EXPIRIES -> store.mayHaveExpiries();
+                case INDEXES ->
+                    !store.fieldIndexes().isEmpty() || store.fieldIndexes().mayHaveDropped();
+                case REGISTERS -> bucket.options().linearizable();
+            };
+            if (!mayExist && store.healthTracker().health() == ReplicaHealth.HEALTHY) {
+                absent.add(kind);
+            }
+        }
+        ReplicaKeys.erase(id, absent, batch);
     }
 }
