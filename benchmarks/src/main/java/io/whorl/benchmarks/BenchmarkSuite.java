@@ -42,6 +42,19 @@ enum BenchmarkSuite {
     SICK("io.whorl.benchmarks.peers.ycsb.SickSuite", "-Xmx1g", "-XX:TieredStopAtLevel=1"),
     /** Also in {@code peers}. */
     DEPLOY("io.whorl.benchmarks.peers.DeploySuite"),
+    /** Also in {@code peers}. The suite subtracts the CPU time of the compiler's threads, so they must not exit. */
+    REPLACE(
+            "io.whorl.benchmarks.peers.replace.ReplaceSuite",
+            "-Xms2g",
+            "-Xmx2g",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:-UseDynamicNumberOfCompilerThreads",
+            // Hazelcast asks for this access.
+            "--add-exports=java.base/jdk.internal.ref=ALL-UNNAMED",
+            "--add-opens=java.base/java.lang=ALL-UNNAMED",
+            "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
+            "--add-opens=java.management/sun.management=ALL-UNNAMED",
+            "--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED"),
     /** The options are a comma-separated list of dimensions, and {@code quick} to skip the large sizes. */
     GROWTH(GrowthBenchmark.class),
     OVERLOAD(OverloadBenchmark.class, "-Xms1g", "-Xmx1g"),
@@ -99,7 +112,7 @@ enum BenchmarkSuite {
 
     /** Returns true if the suite needs the libraries of the other stores on its class path. */
     boolean needsPeers() {
-        return this == QUICK || this == YCSB || this == LIGHT || this == SICK || this == DEPLOY;
+        return this == QUICK || this == YCSB || this == LIGHT || this == SICK || this == DEPLOY || this == REPLACE;
     }
 
     /**

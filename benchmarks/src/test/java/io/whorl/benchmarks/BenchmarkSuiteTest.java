@@ -26,7 +26,8 @@ class BenchmarkSuiteTest {
                         BenchmarkSuite.YCSB,
                         BenchmarkSuite.LIGHT,
                         BenchmarkSuite.SICK,
-                        BenchmarkSuite.DEPLOY);
+                        BenchmarkSuite.DEPLOY,
+                        BenchmarkSuite.REPLACE);
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.whorl.benchmarks.deploy;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /** A member or a client of a store, within an {@link InstanceMain}. Implementations have a public constructor without parameters. */
 public interface DeployedStore {
@@ -17,6 +19,9 @@ public interface DeployedStore {
         CLIENT
     }
 
+    /** The calls on one bucket or map. */
+    record ValueBucket(BiConsumer<String, byte[]> put, Predicate<String> contains) {}
+
     /**
      * Starts the member or connects the client, and returns when an old instance may stop.
      *
@@ -26,9 +31,8 @@ public interface DeployedStore {
      */
     void start(InstanceRole role, String host, int port, int founders, int partitions, Optional<Path> directory);
 
-    void put(String key, byte[] value);
-
-    boolean contains(String key);
+    /** Opens a bucket or a map. */
+    ValueBucket open(String name);
 
     /** Increments a number with a read-modify-write call, and returns the result. */
     long update(String key);

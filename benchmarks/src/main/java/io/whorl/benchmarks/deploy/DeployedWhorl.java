@@ -19,7 +19,6 @@ import java.util.Optional;
 public final class DeployedWhorl implements DeployedStore {
     private BucketOperations whorl;
     private Runnable close;
-    private Bucket<String, byte[]> values;
     private Bucket<String, Long> numbers;
     private Registers<String, Long> pair;
     private Locks locks;
@@ -44,7 +43,6 @@ public final class DeployedWhorl implements DeployedStore {
             whorl = node;
             close = node::close;
         }
-        values = whorl.bucket("values", Codec.utf8(), Codec.bytes());
         // An update whose coordinator is killed may leave a sibling.
         whorl.defineBucket(
                 "numbers",
@@ -55,13 +53,9 @@ public final class DeployedWhorl implements DeployedStore {
     }
 
     @Override
-    public void put(String key, byte[] value) {
-        values.put(key, value);
-    }
-
-    @Override
-    public boolean contains(String key) {
-        return values.containsKey(key);
+    public ValueBucket open(String name) {
+        Bucket<String, byte[]> bucket = whorl.bucket(name, Codec.utf8(), Codec.bytes());
+        return new ValueBucket(bucket::put, bucket::containsKey);
     }
 
     @Override

@@ -1,16 +1,19 @@
 package io.whorl.benchmarks.deploy;
 
 import io.whorl.benchmarks.deploy.DeployedStore.InstanceRole;
+import io.whorl.benchmarks.deploy.DeployedStore.ValueBucket;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -18,31 +21,34 @@ import java.util.stream.Stream;
  * {@link CallJournal}. It executes the commands on its standard input, and ends with that input.
  */
 final class InstanceMain {
-    static final int FILL_VALUE_BYTES = 1 << 16;
     private static final long PAUSE_MILLIS = 500;
 
     private final DeployedStore store;
     private final String name;
+    private final List<ValueBucket> buckets;
     private volatile boolean isStopping;
     private long round;
 
-    private InstanceMain(DeployedStore store, String name) {
+    private InstanceMain(DeployedStore store, String name, int buckets) {
         this.store = store;
         this.name = name;
+        this.buckets = IntStream.range(0, buckets)
+                .mapToObj(i -> store.open("values" + i))
+                .toList();
     }
 
-    /** The arguments are the store's class, followed by the parameters of {@link DeployedStore#start}. */
+    /** The arguments are the store's class, the number of buckets, and the parameters of {@link DeployedStore#start}. */
     public static void main(String[] arguments) throws IOException, ReflectiveOperationException {
         DeployedStore store =
                 (DeployedStore) Class.forName(arguments[0]).getConstructor().newInstance();
         store.start(
-                InstanceRole.valueOf(arguments[1]),
-                arguments[2],
-                Integer.parseInt(arguments[3]),
+                InstanceRole.valueOf(arguments[2]),
+                arguments[3],
                 Integer.parseInt(arguments[4]),
                 Integer.parseInt(arguments[5]),
-                Stream.of(arguments).skip(6).findFirst().map(Path::of));
-        new InstanceMain(store, arguments[2]).serve();
+                Integer.parseInt(arguments[6]),
+                Stream.of(arguments).skip(7).findFirst().map(Path::of));
+        new InstanceMain(store, arguments[3], Integer.parseInt(arguments[1])).serve();
     }
 
     private void serve() throws IOException {
@@ -67,11 +73,11 @@ final class InstanceMain {
     private Object execute(String[] command) {
         return switch (command[0]) {
             case "fill" -> {
-                byte[] value = new byte[FILL_VALUE_BYTES];
+                byte[] value = new byte[Integer.parseInt(command[2])];
                 new SplittableRandom().nextBytes(value);
                 yield put(command[1], value);
             }
-            case "contains" -> store.contains(command[1]);
+            case "contains" -> bucketOf(command[1]).contains().test(command[1]);
             case "update" -> store.update(command[1]);
             case "transact" -> store.transact();
             default -> throw new IllegalArgumentException("unknown command " + command[0]);
@@ -89,8 +95,12 @@ final class InstanceMain {
     }
 
     private String put(String key, byte[] value) {
-        store.put(key, value);
+        bucketOf(key).put().accept(key, value);
         return key;
+    }
+
+    private ValueBucket bucketOf(String key) {
+        return buckets.get(Math.floorMod(key.hashCode(), buckets.size()));
     }
 
     private void call(String kind, Supplier<Object> call) {

@@ -31,6 +31,8 @@ import java.util.stream.Stream;
  * --first      new or old: whether the new instance starts first, or the old one stops first
  * --signal     term, or kill for SIGKILL alone
  * --megabytes  the data that is stored beforehand; with three instances, each has all of it
+ * --value      the bytes in each value of that data
+ * --buckets    the number of buckets or maps over which that data and the puts are spread
  * --partitions the number of partitions
  * --disk       whether the instances have data directories
  * --heap       the heap of each process
@@ -40,7 +42,8 @@ import java.util.stream.Stream;
 public final class RollingDeployment {
     /** The options with their defaults. */
     public static final String DEFAULTS =
-            "--instances 3 --rounds 10 --first new --signal term --partitions 256 --megabytes 1 --disk true --heap 512m --released none";
+            "--instances 3 --rounds 10 --first new --signal term --partitions 256 --megabytes 1"
+                    + " --value 65536 --buckets 1 --disk true --heap 512m --released none";
 
     private static final Duration GRACE = Duration.ofSeconds(30);
 
@@ -63,6 +66,9 @@ public final class RollingDeployment {
         if (!options.text("--first").matches("new|old")
                 || !options.text("--signal").matches("term|kill")) {
             throw new IllegalArgumentException("--first must be new or old, and --signal must be term or kill");
+        }
+        if (options.integer("--value") < 1 || options.integer("--buckets") < 1) {
+            throw new IllegalArgumentException("--value and --buckets must be positive");
         }
         this.store = store;
         this.options = options;
@@ -97,8 +103,9 @@ public final class RollingDeployment {
         }
         InstanceProcess client = launch(InstanceRole.CLIENT);
         client.awaitReady();
-        for (long i = 0; i < ((long) options.integer("--megabytes") << 20) / InstanceMain.FILL_VALUE_BYTES; i++) {
-            journal.record("put " + client.execute("fill filled-" + i));
+        int valueBytes = options.integer("--value");
+        for (long i = 0; i < ((long) options.integer("--megabytes") << 20) / valueBytes; i++) {
+            journal.record("put " + client.execute("fill filled-" + i + " " + valueBytes));
         }
         long begunAt = System.currentTimeMillis();
         long succeededBefore = journal.succeeded();
@@ -187,6 +194,7 @@ public final class RollingDeployment {
                 classPath,
                 InstanceMain.class.getName(),
                 store.getName(),
+                options.text("--buckets"),
                 role.name(),
                 host,
                 String.valueOf(port),

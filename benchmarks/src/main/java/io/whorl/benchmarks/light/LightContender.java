@@ -4,7 +4,14 @@ package io.whorl.benchmarks.light;
 public enum LightContender {
     WHORL("whorl", 5),
     HAZELCAST("hazelcast", 5),
+
+    /** Whorl with Hazelcast's setup: it has no disk, writes three copies and reads one. */
+    MEMORY_W3R1("whorl-memory-w3r1", 5),
+
     MANY_BUCKETS("whorl-50-buckets", 50),
+
+    /** A second {@link #WHORL}, which shows the noise. */
+    CONTROL("control", 5),
 
     /** Another build of Whorl. */
     BASELINE("baseline", 5);

@@ -1,6 +1,10 @@
 package io.whorl.benchmarks.light;
 
+import static io.whorl.benchmarks.light.LightContender.BASELINE;
+import static io.whorl.benchmarks.light.LightContender.CONTROL;
+import static io.whorl.benchmarks.light.LightContender.HAZELCAST;
 import static io.whorl.benchmarks.light.LightContender.MANY_BUCKETS;
+import static io.whorl.benchmarks.light.LightContender.MEMORY_W3R1;
 import static io.whorl.benchmarks.light.LightContender.WHORL;
 
 import io.whorl.benchmarks.sidebyside.report.ReportTable;
@@ -24,6 +28,14 @@ public final class LightReport {
             LightTurn::cpuMicros,
             LightTurn::wakeUps,
             LightTurn::writtenBytes);
+    private static final List<ContenderPair> RATIOS = List.of(
+            new ContenderPair(WHORL, HAZELCAST),
+            new ContenderPair(MEMORY_W3R1, HAZELCAST),
+            new ContenderPair(MANY_BUCKETS, WHORL),
+            new ContenderPair(WHORL, CONTROL),
+            new ContenderPair(WHORL, BASELINE));
+
+    private record ContenderPair(LightContender dividend, LightContender divisor) {}
 
     private final Map<LightLoad, Map<LightContender, List<LightTurn>>> turns = new EnumMap<>(LightLoad.class);
 
@@ -34,16 +46,16 @@ public final class LightReport {
                 .add(turn);
     }
 
-    /** Returns the tables in Markdown. Whorl must have had a turn in every round. */
+    /** Returns the tables in Markdown. The contenders of a load must have had equally many turns. */
     public String text() {
         StringBuilder text = new StringBuilder(ReportTable.machine());
         ReportTable figures = new ReportTable(text, "The rate of a node, and the cost of a request", HEADER);
         turns.forEach((load, byContender) ->
                 byContender.forEach((contender, rounds) -> figures.addRow(figureRow(load, contender, rounds))));
         ReportTable ratios = new ReportTable(text, "Ratios", HEADER);
-        turns.forEach((load, byContender) -> byContender.keySet().stream()
-                .filter(other -> other != WHORL)
-                .map(other -> other == MANY_BUCKETS ? ratioRow(load, other, WHORL) : ratioRow(load, WHORL, other))
+        turns.forEach((load, byContender) -> RATIOS.stream()
+                .filter(pair -> byContender.containsKey(pair.dividend()) && byContender.containsKey(pair.divisor()))
+                .map(pair -> ratioRow(load, pair.dividend(), pair.divisor()))
                 .forEach(ratios::addRow));
         return text.toString();
     }

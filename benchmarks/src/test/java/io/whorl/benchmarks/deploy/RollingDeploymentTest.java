@@ -17,8 +17,8 @@ class RollingDeploymentTest {
     @Test
     void a_client_finds_every_write_after_all_processes_and_addresses_have_changed(@TempDir Path folder)
             throws Exception {
-        NamedArguments options =
-                NamedArguments.of(RollingDeployment.DEFAULTS).with("--rounds", "1", "--partitions", "8");
+        NamedArguments options = NamedArguments.of(RollingDeployment.DEFAULTS)
+                .with("--rounds", "1", "--partitions", "8", "--buckets", "3");
 
         DeploymentReport report = new RollingDeployment(DeployedWhorl.class, options, folder).run(System.out::println);
 

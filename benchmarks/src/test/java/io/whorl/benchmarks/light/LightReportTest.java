@@ -25,6 +25,16 @@ class LightReportTest {
         assertThat(report.text()).contains("| whorl-50-buckets / whorl | 1.00 | 1.00 | 1.30 |");
     }
 
+    @Test
+    void compares_the_setup_without_a_disk_with_hazelcast_if_both_have_run() {
+        addRounds(LightContender.WHORL, 300);
+        addRounds(LightContender.MEMORY_W3R1, 180);
+        assertThat(report.text()).contains("| low | whorl-memory-w3r1 | 10.0 |").doesNotContain(" / ");
+
+        addRounds(LightContender.HAZELCAST, 200);
+        assertThat(report.text()).contains("| whorl-memory-w3r1 / hazelcast | 1.00 | 1.00 | 0.90 |");
+    }
+
     private void addRounds(LightContender contender, double... cpuMicros) {
         for (double micros : cpuMicros) {
             report.add(LightLoad.LOW, contender, new LightTurn(10, 300, micros, 8, 0));

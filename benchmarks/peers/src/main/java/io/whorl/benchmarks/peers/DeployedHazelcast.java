@@ -43,13 +43,9 @@ public final class DeployedHazelcast implements DeployedStore {
     }
 
     @Override
-    public void put(String key, byte[] value) {
-        hazelcast.getMap("values").set(key, value);
-    }
-
-    @Override
-    public boolean contains(String key) {
-        return hazelcast.getMap("values").containsKey(key);
+    public ValueBucket open(String name) {
+        IMap<String, byte[]> map = hazelcast.getMap(name);
+        return new ValueBucket(map::set, map::containsKey);
     }
 
     @Override

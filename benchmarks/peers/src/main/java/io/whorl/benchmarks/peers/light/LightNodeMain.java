@@ -3,9 +3,12 @@ package io.whorl.benchmarks.peers.light;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
 import io.whorl.Whorl;
+import io.whorl.WhorlBuilder;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.ReadOptions;
 import io.whorl.api.Registers;
+import io.whorl.api.WriteOptions;
 import io.whorl.benchmarks.light.LightContender;
 import io.whorl.benchmarks.light.LightLoad;
 import io.whorl.benchmarks.peers.HazelcastMember;
@@ -81,16 +84,18 @@ final class LightNodeMain implements CommandLoop.CommandHandler {
     }
 
     private void startWhorl() {
-        Whorl node = Whorl.builder()
+        boolean isLikeHazelcast = contender == LightContender.MEMORY_W3R1;
+        WhorlBuilder builder = Whorl.builder()
                 .listen(HOST, port)
                 .contactPoints(ports.stream().map(other -> HOST + ":" + other).toArray(String[]::new))
                 .foundingNodes(ports.size())
-                .dataDirectory(directory)
                 .startTimeout(START_TIMEOUT)
-                .requestTimeout(Duration.ofMinutes(1))
-                .start();
+                .requestTimeout(Duration.ofMinutes(1));
+        Whorl node = (isLikeHazelcast ? builder : builder.dataDirectory(directory)).start();
         for (int i = 0; i < contender.buckets(); i++) {
-            Bucket<String, byte[]> bucket = node.bucket("bucket" + i, Codec.utf8(), Codec.bytes());
+            Bucket<String, byte[]> opened = node.bucket("bucket" + i, Codec.utf8(), Codec.bytes());
+            Bucket<String, byte[]> bucket =
+                    isLikeHazelcast ? opened.with(WriteOptions.quorum(3)).with(ReadOptions.quorum(1)) : opened;
             calls.add(bucket::get);
             calls.add(key -> bucket.put(key, value));
         }

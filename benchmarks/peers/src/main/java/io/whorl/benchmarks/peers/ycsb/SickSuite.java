@@ -17,12 +17,14 @@ import java.util.stream.Stream;
 
 /**
  * Runs the {@link SickBenchmark}, and then compares the stores' gets and puts while one of three nodes is suspended. The stores
- * are deployed as for YCSB, one at a time. The options are those of that benchmark, and {@code --stores}. With {@code --stores
- * none} the suite skips the comparison, and with {@code --faults none} the benchmark.
+ * are deployed as for YCSB, one at a time. The options are those of that benchmark, and for the comparison {@code --stores},
+ * {@code --heap} and {@code --client-heap}. With {@code --stores none} the suite skips the comparison, and with
+ * {@code --faults none} the benchmark.
  */
 public final class SickSuite {
     private static final String DEFAULTS = SickBenchmark.DEFAULTS
-            + " --stores whorl,hazelcast,cassandra --cassandra ../cassandra/target/classpath.txt";
+            + " --stores whorl,hazelcast,cassandra --cassandra ../cassandra/target/classpath.txt"
+            + " --heap 1g --client-heap 1g";
 
     /** The comparison has two kinds of calls where the benchmark has twenty. */
     private static final int RATE_FACTOR = 10;
@@ -43,9 +45,10 @@ public final class SickSuite {
     }
 
     private void compare() throws IOException, InterruptedException {
-        YcsbOptions deployment = YcsbOptions.parse(Stream.of("--stores", "--cassandra", "--output")
-                .flatMap(name -> Stream.of(name, options.text(name)))
-                .toArray(String[]::new));
+        YcsbOptions deployment =
+                YcsbOptions.parse(Stream.of("--stores", "--cassandra", "--output", "--heap", "--client-heap")
+                        .flatMap(name -> Stream.of(name, options.text(name)))
+                        .toArray(String[]::new));
         System.out.println("| store | fault | get, p99 ms | put, p99 ms | failed | idle, % |");
         System.out.println("|---|---|---|---|---|---|");
         for (YcsbStore store : deployment.stores()) {

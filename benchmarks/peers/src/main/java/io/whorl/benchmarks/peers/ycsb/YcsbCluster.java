@@ -47,7 +47,7 @@ final class YcsbCluster implements AutoCloseable {
         String ports = YcsbPorts.find().toString();
         for (int i = 0; i < YcsbPorts.NODES; i++) {
             String name = "node-" + i;
-            List<String> flags = flags(name);
+            List<String> flags = flags(name, options.heap());
             flags.addAll(deployment.nodeFlags(options));
             List<String> arguments = List.of(
                     store.toString(),
@@ -63,11 +63,15 @@ final class YcsbCluster implements AutoCloseable {
         List<String> arguments =
                 List.of(store.toString(), ports, String.valueOf(options.records()), String.valueOf(options.threads()));
         client = new ChildJvm(
-                flags("client"), deployment.clientClassPath(options), clientMain, arguments, log("client"));
+                flags("client", options.clientHeap()),
+                deployment.clientClassPath(options),
+                clientMain,
+                arguments,
+                log("client"));
     }
 
-    private List<String> flags(String process) throws IOException {
-        List<String> flags = JvmFlags.common(options.heap());
+    private List<String> flags(String process, String heap) throws IOException {
+        List<String> flags = JvmFlags.common(heap);
         // Libraries look up host names. With a hosts file, the JVM asks no name server.
         Path hosts = Files.createDirectories(directory).resolve(process + ".hosts");
         flags.add("-Djdk.net.hosts.file=" + Files.writeString(hosts, YcsbPorts.HOST + " localhost\n"));

@@ -16,7 +16,8 @@ import java.util.List;
  * @param rounds the number of turns that each store has in each workload
  * @param seconds the duration of a turn
  * @param warmUp the seconds after which a store's warm-up ends even if its JIT compilers are still busy; 0 for none
- * @param heap the heap size of each JVM, such as {@code 1g}
+ * @param heap the heap size of each node, such as {@code 1g}
+ * @param clientHeap the heap size of each client
  * @param cassandraClassPath the file to which the module {@code cassandra} has written its class path
  * @param output the directory for the logs and the nodes' files
  * @param write whether to write the table into the manual
@@ -31,13 +32,15 @@ record YcsbOptions(
         double seconds,
         int warmUp,
         String heap,
+        String clientHeap,
         Path cassandraClassPath,
         Path output,
         boolean write,
         Path docs) {
     private static final String DEFAULTS =
             "--stores whorl,whorl-w3r1,hazelcast,cassandra,control --workloads a,b,c,d,e,f"
-                    + " --records 100000 --threads 16 --rounds 40 --seconds 0.5 --warmup 400 --heap 1g"
+                    + " --records 100000 --threads 16 --rounds 40 --seconds 0.5 --warmup 400"
+                    + " --heap 768m --client-heap 256m"
                     + " --cassandra ../cassandra/target/classpath.txt --output target/ycsb --write false --docs ../../docs";
 
     YcsbOptions {
@@ -67,6 +70,7 @@ record YcsbOptions(
                 values.number("--seconds"),
                 values.integer("--warmup"),
                 values.text("--heap"),
+                values.text("--client-heap"),
                 values.path("--cassandra"),
                 values.path("--output"),
                 values.flag("--write"),
