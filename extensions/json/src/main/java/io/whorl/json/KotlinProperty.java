@@ -54,7 +54,9 @@ record KotlinProperty(String name, Method getter) {
     /** Returns the name in the JSON. If a class has both {@code paid} and {@code isPaid}, each keeps its own. */
     String storedName() {
         Class<?> owner = getter.getDeclaringClass();
-        String stored = KotlinSupport.needsModule(owner) ? withoutSuffix(beanName()) : beanName();
+        // Jackson can store an internal property of such a class without the module, and then includes the suffix.
+        boolean keepsSuffix = !getter.getName().contains("-") && KotlinSupport.hasFullyNamedConstructor(owner);
+        String stored = KotlinSupport.needsModule(owner) && !keepsSuffix ? withoutSuffix(beanName()) : beanName();
         return Arrays.stream(owner.getDeclaredFields())
                         .anyMatch(field -> field.getName().equals(stored))
                 ? name

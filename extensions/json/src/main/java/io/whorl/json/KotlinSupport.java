@@ -57,12 +57,23 @@ final class KotlinSupport {
         return Arrays.stream(type.getDeclaredConstructors()).anyMatch(creator -> creator.getParameterCount() == 0);
     }
 
+    /** Returns true if annotations name all parameters of a constructor. */
+    static boolean hasFullyNamedConstructor(Class<?> type) {
+        return Arrays.stream(type.getDeclaredConstructors())
+                .filter(constructor -> constructor.getParameterCount() > 0)
+                .anyMatch(constructor -> countNamed(constructor) == constructor.getParameterCount());
+    }
+
     /** Jackson insists on a constructor with a named parameter, and then needs the names of the others. */
     private static boolean isPartlyNamed(Constructor<?> constructor) {
-        long named = Arrays.stream(constructor.getParameters())
+        long named = countNamed(constructor);
+        return named > 0 && named < constructor.getParameterCount();
+    }
+
+    private static long countNamed(Constructor<?> constructor) {
+        return Arrays.stream(constructor.getParameters())
                 .filter(parameter -> parameter.isAnnotationPresent(JsonProperty.class))
                 .count();
-        return named > 0 && named < constructor.getParameterCount();
     }
 
     /** Returns true if the class names a builder, a serializer or a deserializer, or is stored as a single value. */

@@ -50,6 +50,12 @@ class KotlinClassesTest {
         @param:JsonProperty("name") val name: String,
     )
 
+    data class ExplicitWithNote(@param:JsonProperty("name") val name: String) {
+        internal var note = ""
+    }
+
+    data class ExplicitInternal(@param:JsonProperty("rank") internal val rank: Int)
+
     data class Code(@get:JsonValue val text: String)
 
     @JvmRecord data class Point(val isSet: Boolean, val x: Int)
@@ -138,6 +144,7 @@ class KotlinClassesTest {
             TypedWithDefaults(Id("a"), "b"),
             Renamed("alice", 30),
             RenamedWithDefaults("alice", 30),
+            ExplicitInternal(1),
             Snake("alice", true),
             Ignoring("alice"),
             Bill(listOf(Card("1"), Cash)),
@@ -148,6 +155,7 @@ class KotlinClassesTest {
             UserWithDefaults(false, "alice"),
             MutableUser(true, "alice"),
             Explicit(true, "alice"),
+            ExplicitWithNote("alice").apply { note = "new" },
             Code("a"),
             Point(true, 1),
             Product("book"),
