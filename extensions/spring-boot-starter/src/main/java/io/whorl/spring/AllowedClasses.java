@@ -63,8 +63,7 @@ final class AllowedClasses {
             "org.hibernate.proxy.AbstractSerializableProxy",
             "org.hibernate.proxy.pojo.bytebuddy.SerializableProxy",
             // Kotlin's values. When they are read, they only set fields, resolve to a constant, list the constants of
-            // an
-            // allowed enum, or compile a pattern. KotlinCollectionCopier explains why some collections are missing.
+            // an allowed enum, or compile a pattern. KotlinCollectionCopier explains why some collections are missing.
             "kotlin.InitializedLazyImpl",
             "kotlin.Pair",
             "kotlin.Triple",

@@ -49,7 +49,8 @@ record SharingReport(Whorl node, ConfigurableApplicationContext context) impleme
         if (!others.isEmpty()) {
             text += " Whorl does not share: " + String.join(", ", others) + ".";
         }
-        if (node.address().endsWith(":0")) {
+        // The address is null if a test has replaced the node with a mock.
+        if (String.valueOf(node.address()).endsWith(":0")) {
             text += " The node does not listen (whorl.listen), so no other instance can reach it.";
         }
         return text;

@@ -3,9 +3,11 @@ package io.whorl.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
+import io.whorl.Whorl;
 import io.whorl.spring.cache.WhorlCacheAutoConfiguration;
 import io.whorl.spring.lock.WhorlLockAutoConfiguration;
 import io.whorl.spring.session.WhorlSessionAutoConfiguration;
+import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +61,16 @@ class SharingReportTest {
                         .withPropertyValues("whorl.session.enabled=true", "whorl.cache.enabled=true"),
                 "caches (remove the application's own CacheManager",
                 "HTTP sessions (remove the application's own session repository)");
+    }
+
+    @Test
+    void accepts_a_node_that_the_test_of_an_application_has_stubbed() {
+        Whorl stub = (Whorl) Proxy.newProxyInstance(
+                Whorl.class.getClassLoader(), new Class<?>[] {Whorl.class}, (proxy, method, arguments) -> null);
+
+        new WebApplicationContextRunner()
+                .run(context ->
+                        assertThat(new SharingReport(stub, context).text()).startsWith("Whorl shares"));
     }
 
     private static void assertReports(WebApplicationContextRunner runner, String... expected) {
