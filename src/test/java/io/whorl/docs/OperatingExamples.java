@@ -5,12 +5,14 @@ import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.api.ClusterPlan;
 import io.whorl.api.Metrics;
+import io.whorl.api.NodeClosedException;
 import io.whorl.api.Subscription;
 import io.whorl.console.Console;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
+import java.util.concurrent.CompletionException;
 import javax.net.ssl.SSLContext;
 
 /** The Java examples in docs/operating. {@link ExamplesTest} runs those that do not need real host addresses. */
@@ -87,6 +89,13 @@ final class OperatingExamples {
                 .ephemeral(true)
                 .startAsync();
         Runtime.getRuntime().addShutdownHook(new Thread(node::close));
-        node.ready().toCompletableFuture().join();
+        try {
+            node.ready().toCompletableFuture().join();
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof NodeClosedException) {
+                return; // SIGTERM has arrived during the start
+            }
+            throw e;
+        }
     }
 }

@@ -116,6 +116,14 @@ class BuilderSettingsTest {
     }
 
     @Test
+    void warns_of_a_port_that_kubernetes_has_not_defined() {
+        assertThat(warnings(Map.of("WHORL_PORT", "7702"))).contains("WHORL_PORT is not", "WHORL_LISTEN=HOST:PORT");
+        assertThat(warnings(Map.of("WHORL_LISTEN_PORT", "7702"))).contains("WHORL_LISTEN_PORT is not");
+        assertThat(warnings(Map.of("WHORL_SERVICE_PORT", "7701", "WHORL_PORT_7701_TCP_PORT", "7701")))
+                .doesNotContain("WHORL_SERVICE_PORT", "WHORL_PORT_7701");
+    }
+
+    @Test
     void rejects_empty_contradictory_and_incomplete_settings() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> read(Map.of("WHORL_TLS", "")))

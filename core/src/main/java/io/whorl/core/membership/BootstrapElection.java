@@ -209,8 +209,7 @@ final class BootstrapElection {
         } else if (isCollector()) {
             description = "this node is bootstrapping the cluster and has "
                     + voteCount + " of the " + contactPoints.requiredVotes()
-                    + " bootstrap votes that it needs; start the other contact points " + contactPoints.others()
-                    + ", all at once, or set foundingNodes(1) for the first start of this node alone";
+                    + " bootstrap votes that it needs; " + adviceOnMissingVotes();
         } else if (contactPoints.isFirstShared()) {
             description = firstContactPoint() + " resolves to "
                     + contactPoints.nodesAt(first).size() + " nodes, of which "
@@ -255,6 +254,16 @@ final class BootstrapElection {
             return null;
         }
         return message;
+    }
+
+    private String adviceOnMissingVotes() {
+        String alone = "or set foundingNodes(1) for the first start of this node alone";
+        if (contactPoints.others().isEmpty()) {
+            return "its contact points lead to no other node. To join an existing cluster, add one of its members to them."
+                    + " For a new cluster, start the other nodes with " + first + " as their first contact point, "
+                    + alone;
+        }
+        return "start the other contact points " + contactPoints.others() + ", all at once, " + alone;
     }
 
     /** Returns true if the address is known to lead to the first contact point. */

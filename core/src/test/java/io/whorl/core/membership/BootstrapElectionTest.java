@@ -140,6 +140,21 @@ class BootstrapElectionTest {
     }
 
     @Test
+    void a_node_that_is_its_only_contact_point_says_where_the_other_votes_come_from() {
+        WorldNode first = three().get(0);
+        first.options = config -> config.with(NodeOptions.FOUNDING_NODES, 3)
+                .with(
+                        NodeOptions.CONTACT_POINTS,
+                        config.get(NodeOptions.CONTACT_POINTS).subList(0, 1));
+        first.start();
+        world.run(10);
+
+        assertThat(first.waitingFor())
+                .contains("has 1 of the 3", "with n0:1 as their first contact point", "add one of its members")
+                .doesNotContain("[]");
+    }
+
+    @Test
     void a_node_with_all_votes_does_not_ask_for_more_while_it_writes_the_first_state() {
         List<WorldNode> nodes = three();
         nodes.get(0).start();

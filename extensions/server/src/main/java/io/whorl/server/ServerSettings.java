@@ -107,7 +107,7 @@ final class ServerSettings {
     private void readEnvironment() {
         Map<ServerOption, OptionValue> found = new EnumMap<>(ServerOption.class);
         new TreeMap<>(environment.variables()).forEach((name, text) -> {
-            if (SettingNames.isVariable(name) && SettingNames.isForNode(name)) {
+            if (SettingNames.isVariable(name) && SettingNames.isForNode(name, text)) {
                 ServerOption.named(name)
                         .ifPresentOrElse(
                                 option -> line(name, text).addTo(found, option), () -> unknownVariables.add(name));

@@ -150,6 +150,15 @@ class ServerSettingsTest {
     }
 
     @Test
+    void warns_of_a_port_that_kubernetes_has_not_defined() throws IOException {
+        Map<String, String> environment = Map.of("WHORL_PORT", "7702", "WHORL_NODES_PORT", "tcp://service:7701");
+
+        assertThat(new NodeConfiguration(read("data=here", environment)).warnings())
+                .containsExactly(
+                        "WHORL_PORT is not an option of 'whorl serve', and is ignored; set the port with WHORL_LISTEN=HOST:PORT");
+    }
+
+    @Test
     void accepts_every_variable_of_the_other_commands() throws IOException {
         Map<String, String> environment = Map.of(
                 "WHORL_AT", "x",

@@ -244,8 +244,7 @@ final class GroupShare<K, V> {
             return group.rewound(group.partitions());
         }
         // Deliver the late call's key again, or all keys of the share if it is unknown which were affected. Sending
-        // Missed is
-        // not enough, because that does not restore a key that the handler has removed by mistake.
+        // Missed is not enough, because that does not restore a key that the handler has removed by mistake.
         return lostDuringLease || lease.lastKey() == null
                 ? group.rewound(span)
                 : group.with(new Redelivery(platform.randomUuid().getMostSignificantBits(), lease.lastKey()));

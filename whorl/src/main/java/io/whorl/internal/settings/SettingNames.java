@@ -14,7 +14,10 @@ public final class SettingNames {
     private static final Pattern PREFIX = Pattern.compile("(?i)^whorl[._]");
 
     private static final Pattern FOREIGN = Pattern.compile(
-            "WHORL_(AT|LOCAL|CONFIG|(\\w+_)?(SERVICE_HOST|SERVICE_PORT\\w*|PORT(_\\d+_\\w+)?))|whorl\\.testkit\\..*");
+            "WHORL_(AT|LOCAL|CONFIG|(\\w+_)?(SERVICE_HOST|SERVICE_PORT\\w*|PORT_\\d+_\\w+))|whorl\\.testkit\\..*");
+
+    /** Kubernetes sets such a variable to a URL, whereas a user sets it to a number. */
+    private static final Pattern PORT_VARIABLE = Pattern.compile("WHORL_(\\w+_)?PORT");
 
     private SettingNames() {}
 
@@ -22,8 +25,9 @@ public final class SettingNames {
      * Returns true if a name has Whorl's prefix, and no other known purpose. The command line and the testkit have names
      * of their own, and Kubernetes defines variables for each service whose name begins with whorl.
      */
-    public static boolean isForNode(String name) {
-        return PREFIX.matcher(name).find() && !FOREIGN.matcher(name).matches();
+    public static boolean isForNode(String name, String value) {
+        boolean isServiceUrl = PORT_VARIABLE.matcher(name).matches() && value.contains("://");
+        return PREFIX.matcher(name).find() && !FOREIGN.matcher(name).matches() && !isServiceUrl;
     }
 
     /** Returns true if a name is written as an environment variable. */
@@ -38,6 +42,9 @@ public final class SettingNames {
 
     /** Returns a clause that suggests the most similar of the known names. */
     public static String suggestion(String unknown, Stream<String> known) {
+        if (normalize(unknown).equals("port")) {
+            return "set the port with " + spellLike(unknown, "listen") + "=HOST:PORT";
+        }
         String nearest = known.min(Comparator.comparingDouble(name -> difference(normalize(unknown), normalize(name))))
                 .orElseThrow();
         return "the nearest known name is " + spellLike(unknown, nearest);

@@ -51,7 +51,7 @@ public final class SettingsReader {
     private Map<NodeSetting, OptionValue> select(SortedMap<String, Object> entries) {
         Map<NodeSetting, OptionValue> found = new EnumMap<>(NodeSetting.class);
         entries.forEach((name, text) -> {
-            if (SettingNames.isForNode(name)) {
+            if (SettingNames.isForNode(name, String.valueOf(text))) {
                 OptionValue value = new OptionValue(name, OptionText.ofLine(Objects.toString(text, "")), home);
                 named(name).ifPresentOrElse(setting -> value.addTo(found, setting), () -> reportUnknown(name));
             }
