@@ -246,6 +246,10 @@ final class SharedSection {
         marks.onSent(seen, durable);
     }
 
+    boolean hasVerdict() {
+        return hasVerdict;
+    }
+
     /** Returns true if the last summary was built in an epoch before the given one. */
     boolean wasSentBefore(long epoch) {
         return sentEpoch < epoch;

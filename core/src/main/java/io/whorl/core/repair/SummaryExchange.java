@@ -257,13 +257,13 @@ final class SummaryExchange {
             if (((response.known() | response.unknown()) & bit) != 0) {
                 boolean current = epoch >= section.lastSlotChange(shard.state().layout());
                 boolean known = (response.known() & bit) != 0;
-                if (!current || (!known && section.wasSentBefore(epoch))) {
-                    // A peer that has not reached that slot change yet may reset its state there, and discard the
-                    // summary.
-                    // One that is ahead may share other replicas.
+                // A peer that has not reached that slot change yet may reset its state there, and discard the summary.
+                // One that is ahead may share other replicas. After a restart, the complete sets must not wait for a
+                // round.
+                if (section.hasVerdict() && (!current || (!known && section.wasSentBefore(epoch)))) {
                     section.onInconclusive(response.request());
                 } else {
-                    SummaryVerdict verdict = !known
+                    SummaryVerdict verdict = !known || !current
                             ? SummaryVerdict.UNKNOWN
                             : (response.equal() & bit) != 0 ? SummaryVerdict.EQUAL : SummaryVerdict.KNOWN;
                     resend |= section.onVerdict(response.request(), verdict, shard);

@@ -12,6 +12,9 @@ import java.util.Map;
  * Decides how many moves this node takes part in at a time. An explicit {@code movesAtOnce} is final. The default suits slots that
  * take seconds to move, and would make small ones spend their time waiting for epochs. It therefore grows to the number of moves
  * that would end within two seconds, at the pace that the cluster state has just shown.
+ *
+ * <p>Moves that add or remove a slot do not raise the limit. If their node dies, all writes to their partitions fail until they are
+ * aborted.
  */
 final class MoveLimit {
 
@@ -41,6 +44,7 @@ final class MoveLimit {
 
     void onLayout(Layout newer, long now) {
         long finished = begunAt.keySet().stream()
+                .filter(move -> move.incoming().isPresent() && move.outgoing().isPresent())
                 .filter(move -> hasFinished(move, newer))
                 .count();
         if (isExplicit || !newer.hasMovesLeft()) {

@@ -147,6 +147,11 @@ final class ReplicaRoster {
                         before == null || before.bucket(bucket.number()).isEmpty())
                 .toList();
         boolean hasFoundData = findStored(created);
+        // The repair of a damaged file can leave entries of replicas that are not open.
+        storage.lossConsent().replicasWithLostEntries().stream()
+                .filter(id -> ownsPartition.test(id.partition())
+                        && newer.bucket(id.bucket()).isPresent())
+                .forEach(stored::add);
         boolean haveBucketsChanged = before == null
                 || !created.isEmpty()
                 || before.buckets().size() != newer.buckets().size();

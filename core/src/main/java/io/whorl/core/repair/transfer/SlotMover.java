@@ -93,7 +93,7 @@ public final class SlotMover {
         this.scrubber = new Scrubber(shard, services.replicas());
         this.lanePartitions = lanePartitions;
         this.excludeAfter = excludeAfter;
-        this.stalledMoves = new StalledMoves(shard, services.reports(), lanePartitions, excludeAfter);
+        this.stalledMoves = new StalledMoves(shard, services.reports(), this::groups, lanePartitions, excludeAfter);
     }
 
     /** Called when the lane has adopted a newer cluster state and opened its replicas accordingly. */

@@ -8,6 +8,7 @@ import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.Slot;
+import io.whorl.core.ring.state.BucketGroups;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.ZoneSlots;
@@ -18,6 +19,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /**
  * Aborts the moves of one lane that wait for an unreachable node. An abort discards what the move has copied, so the node
@@ -41,6 +43,7 @@ final class StalledMoves {
     private final ReplicaContext shard;
     private final MoveReports reports;
     private final IntPredicate lanePartitions;
+    private final Supplier<List<List<BucketDefinition>>> groups;
     private final long timeout;
     private final Map<Integer, NodeOutage> outages = new TreeMap<>();
 
@@ -50,9 +53,16 @@ final class StalledMoves {
     /** Since when the awaited node has been unreachable or silent, for the move that began in the given epoch. */
     private record NodeOutage(long begun, long since) {}
 
-    StalledMoves(ReplicaContext shard, MoveReports reports, IntPredicate lanePartitions, long excludeAfter) {
+    /** @param groups supplies the {@link BucketGroups} of the current state */
+    StalledMoves(
+            ReplicaContext shard,
+            MoveReports reports,
+            Supplier<List<List<BucketDefinition>>> groups,
+            IntPredicate lanePartitions,
+            long excludeAfter) {
         this.shard = shard;
         this.reports = reports;
+        this.groups = groups;
         this.lanePartitions = lanePartitions;
         this.timeout = DRIVER_TIMEOUT_FACTOR * excludeAfter;
     }
@@ -157,7 +167,8 @@ final class StalledMoves {
     /** Returns true if strict or local writes to some bucket fail only because they need the awaited node for the move. */
     private boolean blocksWrites(Move move, NodeId awaited) {
         ClusterState state = shard.state();
-        for (BucketDefinition bucket : state.buckets()) {
+        for (List<BucketDefinition> group : groups.get()) {
+            BucketDefinition bucket = group.get(0);
             if (dependsOn(state.slots(bucket, move.partition()), awaited)
                     || (ZoneSlots.mayHaveLocalWrites(state, awaited)
                             && dependsOn(

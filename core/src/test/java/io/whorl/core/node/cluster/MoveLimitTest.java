@@ -12,13 +12,14 @@ import io.whorl.core.testing.WorldNode;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** Tests how many slots move at a time while a fourth node joins. */
+/** Tests how many slots move at a time while a node joins. */
 class MoveLimitTest {
 
     private static final int DEFAULT = Config.DEFAULTS.get(NodeOptions.MOVES_AT_ONCE);
 
     private final TestWorld world = new TestWorld(1);
     private final WorldNode joiner = world.node(3).contacts(world.node(0));
+    private int members = 3;
 
     @Test
     void slots_that_move_quickly_raise_the_default() {
@@ -38,11 +39,18 @@ class MoveLimitTest {
         assertThat(mostMovesAtOnce(config -> config)).isEqualTo(DEFAULT);
     }
 
+    @Test
+    void slots_that_are_added_keep_the_default() {
+        members = 2;
+
+        assertThat(mostMovesAtOnce(config -> config)).isEqualTo(DEFAULT);
+    }
+
     private int mostMovesAtOnce(UnaryOperator<Config> options) {
         for (int i = 0; i < 4; i++) {
             world.node(i).options = config -> options.apply(config).with(NodeOptions.PARTITIONS, 128);
         }
-        WorldNode member = world.cluster(3).get(0);
+        WorldNode member = world.cluster(members).get(0);
         member.bucket("b", BucketOptions.defaults());
         joiner.start();
         int[] most = new int[1];

@@ -8,8 +8,11 @@ import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.util.ArrayList;
@@ -109,6 +112,18 @@ class IdleReplicaMoveTest {
 
         awaitLeft();
         assertThat(successor.values(buckets.get(3), "k", 1)).containsExactly("v");
+    }
+
+    @Test
+    void what_the_repair_of_a_file_has_left_of_an_idle_replica_is_erased_with_it() {
+        ReplicaId damaged = new ReplicaId(buckets.get(1).number(), 0);
+        owner.storage.apply(new WriteBatch().put(Space.RECORDS, ReplicaKeys.record(damaged, new byte[1]), new byte[1]));
+        owner.storage.withLostEntries = List.of(damaged);
+
+        leave();
+        awaitLeft();
+
+        assertThat(owner.storage.entries(Space.RECORDS)).isEmpty();
     }
 
     @Test
