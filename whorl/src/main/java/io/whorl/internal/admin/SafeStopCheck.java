@@ -46,6 +46,10 @@ public final class SafeStopCheck {
     private volatile String reason = "the node does not belong to a cluster yet";
     private long requestId;
     private long requestedAt;
+
+    /** Whether the members were asked again, because their reports showed an obstacle. */
+    private boolean hasAskedAgain;
+
     private int retries;
     private long loggedAt;
     private String loggedReason = "";
@@ -96,7 +100,7 @@ public final class SafeStopCheck {
         pollAfter(delayNanos, Math.min(maxDelayNanos, delayNanos + delayNanos / 2));
     }
 
-    /** The delays space the requests. The next poll comes sooner if what the check waits for has happened. */
+    /** The delays space the requests. The next poll comes sooner when the moves have ended, and when the first reports show no obstacle. */
     private void pollAfter(long delayNanos, long nextDelayNanos) {
         long stepNanos = Math.min(delayNanos, node.moveTickNanos());
         lane.schedule(stepNanos, () -> {
@@ -113,7 +117,9 @@ public final class SafeStopCheck {
         if (requestId == 0) {
             return haveMovesEnded(state) && state.unremovedIds().stream().allMatch(node::isReachable);
         }
-        return pendingMembers(state).isEmpty() && reportedObstacle(state).isEmpty();
+        return !hasAskedAgain
+                && pendingMembers(state).isEmpty()
+                && reportedObstacle(state).isEmpty();
     }
 
     private Optional<String> obstacle() {
@@ -208,6 +214,7 @@ public final class SafeStopCheck {
 
     private Optional<String> requestReports(ClusterState state, String obstacle) {
         retries = 0;
+        hasAskedAgain = requestId != 0;
         requestedAt = lane.nanoTime();
         requestId = dataReports.nextRequestId();
         state.members().forEach(member -> dataReports.requestReport(member.id(), requestId));

@@ -68,7 +68,7 @@ class ReplacementCostTest {
         assertThat(cost.opened)
                 .as("each of four nodes opens only replicas that have a key")
                 .isLessThanOrEqualTo(4 * KEYS);
-        assertThat(cost.summarized).isLessThan(40 * KEYS);
+        assertThat(cost.summarized).isLessThan(10 * KEYS);
         assertThat(cost.lookups).isLessThan(10 * KEYS);
     }
 
