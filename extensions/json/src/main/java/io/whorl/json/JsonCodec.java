@@ -1,23 +1,12 @@
 package io.whorl.json;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.type.TypeReference;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.JavaType;
-import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.module.SimpleModule;
-import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
-import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import io.whorl.api.Codec;
 import java.lang.reflect.Type;
-import java.math.BigInteger;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * A codec that stores objects as JSON, with Jackson 2.
@@ -54,28 +43,32 @@ import java.util.Objects;
  * @see Jackson3Codec
  */
 public final class JsonCodec<T> implements Codec<T> {
-    /** Lacks {@link ExactTimestamps}, because other bytes would not find the stored keys. */
-    private static final ObjectMapper KEY_MAPPER = KotlinSupport.addTo(defaultMapper());
-
-    private static final ObjectMapper DEFAULT_MAPPER = KotlinSupport.addTo(valueMapper());
-    private static final ObjectMapper INSPECTOR =
-            KotlinSupport.addTo(valueMapper().setAnnotationIntrospector(new EmptyValueInclusion()));
+    private static final ObjectMapper DEFAULT_MAPPER = DefaultMappers.CURRENT.values();
 
     private final JsonMapping<T> mapping;
-    private final RoundTripCheck<T> check;
+    private final Function<T, byte[]> writer;
     private final Codec<T> keys;
 
     private JsonCodec(ObjectMapper mapper, Type declared) {
-        JavaType type = mapper.constructType(declared);
-        if (mapper == DEFAULT_MAPPER) {
-            this.mapping = new Jackson2Mapping<>(mapper, INSPECTOR, strictReader(mapper), type);
-            this.check = new RoundTripCheck<>(mapping, JsonContent.EXACT_TEXT, declared);
-            this.keys =
-                    new JsonKeyCodec<>(new Jackson2Mapping<>(KEY_MAPPER, KEY_MAPPER, strictReader(KEY_MAPPER), type));
-        } else {
-            this.mapping = new Jackson2Mapping<>(mapper, mapper, mapper.reader(), type);
-            this.check = new RoundTripCheck<>(mapping, JsonContent.ANY_TEXT, declared);
+        if (mapper != DEFAULT_MAPPER) {
+            this.mapping = new Jackson2Mapping<>(mapper, mapper, mapper.reader(), mapper.constructType(declared));
+            this.writer = new RoundTripCheck<>(mapping, JsonContent.ANY_TEXT, declared)::write;
             this.keys = new JsonKeyCodec<>(mapping);
+            return;
+        }
+        RoundTripCheck<T> check = DefaultMappers.CURRENT.checkedValues(declared);
+        JsonMapping<T> keyMapping = DefaultMappers.CURRENT.keyMapping(declared);
+        this.mapping = check.mapping();
+        if (DefaultMappers.WITHOUT_KOTLIN.isPresent()) {
+            RoundTripCheck<T> plain = DefaultMappers.WITHOUT_KOTLIN.get().checkedValues(declared);
+            JsonMapping<T> plainKeys = DefaultMappers.WITHOUT_KOTLIN.get().keyMapping(declared);
+            Consumer<T> keyCheck = key -> RoundTripCheck.readBack(plainKeys, plainKeys.write(key));
+            this.writer = new ModuleNeutralWriter<>(mapping, check::write, plain.mapping(), plain::write);
+            this.keys = new JsonKeyCodec<>(
+                    keyMapping, new ModuleNeutralWriter<>(keyMapping, keyMapping::write, plainKeys, keyCheck));
+        } else {
+            this.writer = check::write;
+            this.keys = new JsonKeyCodec<>(keyMapping);
         }
     }
 
@@ -101,47 +94,9 @@ public final class JsonCodec<T> implements Codec<T> {
         return new JsonCodec<>(mapper, Objects.requireNonNull(type, "type").getType());
     }
 
-    /**
-     * Returns a reader that rejects text after the value. The mapper itself must accept it, because deserializers call
-     * the mapper for a part of a value, as those of Kotlin's value classes do.
-     */
-    private static ObjectReader strictReader(ObjectMapper mapper) {
-        return mapper.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
-    }
-
-    private static ObjectMapper valueMapper() {
-        boolean hasTimestamps = ModuleLayer.boot().findModule("java.sql").isPresent();
-        return hasTimestamps ? defaultMapper().registerModule(ExactTimestamps.module()) : defaultMapper();
-    }
-
-    private static ObjectMapper defaultMapper() {
-        // Whatever was written must be readable, and the node already limits the size of a value.
-        StreamReadConstraints anyLength = StreamReadConstraints.builder()
-                .maxStringLength(Integer.MAX_VALUE)
-                .maxNumberLength(Integer.MAX_VALUE)
-                .maxNameLength(Integer.MAX_VALUE)
-                .build();
-        return JsonMapper.builder(JsonFactory.builder()
-                        .streamReadConstraints(anyLength)
-                        .enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER)
-                        .build())
-                .addModules(new JavaTimeModule(), new Jdk8Module())
-                .addModule(new SimpleModule().addDeserializer(BigInteger.class, new ExactBigIntegerDeserializer()))
-                .accessorNaming(new RecordComponentNaming())
-                // Otherwise a second getter of the same list adds its elements again whenever the value is read.
-                .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
-                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-                .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-                // These two make a date with a zone or an offset equal to the one that was written.
-                .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-                .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-                .build();
-    }
-
     @Override
     public byte[] encode(T value) {
-        return check.write(value);
+        return writer.apply(value);
     }
 
     @Override

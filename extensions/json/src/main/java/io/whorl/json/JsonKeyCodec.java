@@ -2,6 +2,7 @@ package io.whorl.json;
 
 import io.whorl.api.Codec;
 import java.util.Arrays;
+import java.util.function.Function;
 
 /**
  * Encodes keys as JSON. It rejects a stored key that the type would write differently, because the decoded key would
@@ -12,15 +13,21 @@ import java.util.Arrays;
  */
 final class JsonKeyCodec<T> implements Codec<T> {
     private final JsonMapping<T> mapping;
+    private final Function<T, byte[]> writer;
     private volatile boolean hasReadBack;
 
     JsonKeyCodec(JsonMapping<T> mapping) {
+        this(mapping, mapping::write);
+    }
+
+    JsonKeyCodec(JsonMapping<T> mapping, Function<T, byte[]> writer) {
         this.mapping = mapping;
+        this.writer = writer;
     }
 
     @Override
     public byte[] encode(T key) {
-        byte[] json = mapping.write(key);
+        byte[] json = writer.apply(key);
         if (!hasReadBack || hasNestedObject(json)) {
             RoundTripCheck.readBack(mapping, json);
             hasReadBack = true;
@@ -41,7 +48,7 @@ final class JsonKeyCodec<T> implements Codec<T> {
     @Override
     public T decode(byte[] bytes) {
         T key = mapping.read(bytes);
-        if (key != null && !Arrays.equals(mapping.write(key), bytes)) {
+        if (key != null && !Arrays.equals(writer.apply(key), bytes)) {
             throw JsonErrors.unreachableKey(mapping.typeName());
         }
         return key;

@@ -36,6 +36,11 @@ final class KotlinSupport {
                 new KotlinIntrospector(mapper.getDeserializationConfig().getAnnotationIntrospector(), true));
     }
 
+    /** Returns true if {@link #addTo} has registered the module. */
+    static boolean isIn(ObjectMapper mapper) {
+        return mapper.getSerializationConfig().getAnnotationIntrospector() instanceof KotlinIntrospector;
+    }
+
     static boolean isKotlin(Class<?> type) {
         return Arrays.stream(type.getDeclaredAnnotations())
                 .anyMatch(annotation -> annotation.annotationType().getName().equals("kotlin.Metadata"));

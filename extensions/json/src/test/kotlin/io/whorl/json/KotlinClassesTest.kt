@@ -56,6 +56,10 @@ class KotlinClassesTest {
 
     data class ExplicitInternal(@param:JsonProperty("rank") internal val rank: Int)
 
+    data class WithRange(@param:JsonProperty("last") val last: Int) {
+        val all get() = 1..last
+    }
+
     data class Code(@get:JsonValue val text: String)
 
     @JvmRecord data class Point(val isSet: Boolean, val x: Int)
@@ -94,8 +98,11 @@ class KotlinClassesTest {
 
     @Test
     fun a_data_class_that_is_stored_as_any_object_keeps_its_bytes() {
-        val user = User(true, "alice")
-        assertThat(JsonCodec.of(Any::class.java).encode(user)).isEqualTo(withoutModule.writeValueAsBytes(user))
+        for (value in listOf(User(true, "alice"), Renamed("alice", 30), Id("a"), 1..3, ExplicitInternal(1))) {
+            for (codec in listOf(JsonCodec.of(Any::class.java), JsonCodec.of(Any::class.java).forKeys())) {
+                assertThat(codec.encode(value)).isEqualTo(withoutModule.writeValueAsBytes(value))
+            }
+        }
     }
 
     @Test
@@ -156,6 +163,7 @@ class KotlinClassesTest {
             MutableUser(true, "alice"),
             Explicit(true, "alice"),
             ExplicitWithNote("alice").apply { note = "new" },
+            WithRange(3),
             Code("a"),
             Point(true, 1),
             Product("book"),

@@ -1,0 +1,88 @@
+package io.whorl.json;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
+import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import java.lang.reflect.Type;
+import java.math.BigInteger;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/**
+ * The mappers that {@link JsonCodec} uses unless the application passes its own.
+ *
+ * @param keys lacks {@link ExactTimestamps}, because other bytes would not find the stored keys
+ */
+record DefaultMappers(ObjectMapper values, ObjectMapper inspector, ObjectMapper keys) {
+
+    /** The mappers with Jackson's Kotlin module, if the application has it. */
+    static final DefaultMappers CURRENT = create(KotlinSupport::addTo);
+
+    /** Empty unless the application has that module. */
+    static final Optional<DefaultMappers> WITHOUT_KOTLIN =
+            KotlinSupport.isIn(CURRENT.values) ? Optional.of(create(UnaryOperator.identity())) : Optional.empty();
+
+    private static DefaultMappers create(UnaryOperator<ObjectMapper> modules) {
+        return new DefaultMappers(
+                modules.apply(valueMapper()),
+                modules.apply(valueMapper().setAnnotationIntrospector(new EmptyValueInclusion())),
+                modules.apply(defaultMapper()));
+    }
+
+    <T> RoundTripCheck<T> checkedValues(Type type) {
+        JsonMapping<T> mapping =
+                new Jackson2Mapping<>(values, inspector, strictReader(values), values.constructType(type));
+        return new RoundTripCheck<>(mapping, JsonContent.EXACT_TEXT, type);
+    }
+
+    <T> JsonMapping<T> keyMapping(Type type) {
+        return new Jackson2Mapping<>(keys, keys, strictReader(keys), values.constructType(type));
+    }
+
+    /**
+     * Returns a reader that rejects text after the value. The mapper itself must accept it, because deserializers call
+     * the mapper for a part of a value, as those of Kotlin's value classes do.
+     */
+    private static ObjectReader strictReader(ObjectMapper mapper) {
+        return mapper.reader(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    }
+
+    private static ObjectMapper valueMapper() {
+        boolean hasTimestamps = ModuleLayer.boot().findModule("java.sql").isPresent();
+        return hasTimestamps ? defaultMapper().registerModule(ExactTimestamps.module()) : defaultMapper();
+    }
+
+    private static ObjectMapper defaultMapper() {
+        // Whatever was written must be readable, and the node already limits the size of a value.
+        StreamReadConstraints anyLength = StreamReadConstraints.builder()
+                .maxStringLength(Integer.MAX_VALUE)
+                .maxNumberLength(Integer.MAX_VALUE)
+                .maxNameLength(Integer.MAX_VALUE)
+                .build();
+        return JsonMapper.builder(JsonFactory.builder()
+                        .streamReadConstraints(anyLength)
+                        .enable(StreamReadFeature.USE_FAST_BIG_NUMBER_PARSER)
+                        .build())
+                .addModules(new JavaTimeModule(), new Jdk8Module())
+                .addModule(new SimpleModule().addDeserializer(BigInteger.class, new ExactBigIntegerDeserializer()))
+                .accessorNaming(new RecordComponentNaming())
+                // Otherwise a second getter of the same list adds its elements again whenever the value is read.
+                .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
+                .disable(SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+                // These two make a date with a zone or an offset equal to the one that was written.
+                .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+                .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .build();
+    }
+}
