@@ -239,6 +239,16 @@ final class Discovery {
         return context.now() - startedAt > timeoutNanos();
     }
 
+    /**
+     * In the deployment of a single ephemeral instance, the host name lists the old one beside this node. If this node started
+     * alone because a connection is slow, the platform would discard the old instance with all data.
+     */
+    private boolean mayBootstrapWithoutResponses() {
+        boolean mayBeSuccessor =
+                context.isEphemeral() && contactPoints.isFirstShared() && contactPoints.requiredVotes() == 1;
+        return hasWaitedLongEnough() && (!mayBeSuccessor || context.now() - startedAt > settings.maxOptionalWait());
+    }
+
     private long dialWaitNanos() {
         return Math.min(DIAL_WAIT_IN_INTERVALS * settings.discoveryInterval(), settings.maxOptionalWait());
     }
@@ -371,7 +381,7 @@ final class Discovery {
                 || currentState.isAdopting()
                 || settings.rejoins().isPresent()
                 || mayClusterExist()
-                || !election.canBootstrap(hasWaitedLongEnough(), context::isConnected, context.contacts())) {
+                || !election.canBootstrap(mayBootstrapWithoutResponses(), context::isConnected, context.contacts())) {
             return;
         }
         List<Member> initialMembers = election.initialMembers(context::isConnected);

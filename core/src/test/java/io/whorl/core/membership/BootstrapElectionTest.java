@@ -19,6 +19,7 @@ import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
 import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.ByteKey;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -124,6 +125,41 @@ class BootstrapElectionTest {
         }
 
         assertThat(nodes.get(2).node.state().orElseThrow().members()).hasSize(3);
+    }
+
+    @Test
+    void the_successor_of_a_single_ephemeral_instance_waits_for_it_instead_of_starting_empty() {
+        WorldNode successor = startSuccessorOfSilentInstance();
+        world.run(30_000);
+        assertThat(successor.ready).isFalse();
+
+        world.heal();
+
+        world.until(() -> successor.ready);
+        assertThat(successor.node.state().orElseThrow().members()).hasSize(2);
+    }
+
+    @Test
+    void such_a_successor_starts_alone_if_the_other_address_never_responds() {
+        WorldNode successor = startSuccessorOfSilentInstance();
+
+        world.until(() -> successor.ready);
+
+        assertThat(successor.node.state().orElseThrow().members()).hasSize(1);
+    }
+
+    private WorldNode startSuccessorOfSilentInstance() {
+        List<Address> listed = new ArrayList<>();
+        world.resolver = (node, name) -> name.equals(SERVICE) ? List.copyOf(listed) : List.of();
+        world.cut(world.node(0), world.node(1));
+        for (WorldNode node : List.of(world.node(0), world.node(1))) {
+            listed.add(node.address);
+            node.contacts = List.of(SERVICE);
+            node.options = config -> config.with(NodeOptions.FOUNDING_NODES, 1).with(NodeOptions.EPHEMERAL, true);
+            node.start();
+            world.until(() -> world.node(0).ready);
+        }
+        return world.node(1);
     }
 
     @Test
