@@ -7,7 +7,9 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.ClusterMessage.DiscoverCluster;
 import io.whorl.core.message.MoveMessage;
+import io.whorl.core.ring.Address;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.Move;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
@@ -21,6 +23,7 @@ import io.whorl.core.testing.WorldNode;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -145,6 +148,20 @@ class RemovalCheckTest {
                         .orElseThrow()
                         .detail())
                 .contains("on two members");
+    }
+
+    @Test
+    void an_admission_has_its_own_epoch_if_it_may_give_up_a_member() {
+        ClusterChange admission =
+                new ClusterChange.Admit(Member.of(new NodeId(9), new Address("n9", 1)), Optional.empty());
+        assertThat(RemovalCheck.needsOwnEpoch(admission, voter.node.monitor().departures()))
+                .isFalse();
+
+        absent.kill();
+        world.run(100);
+
+        assertThat(RemovalCheck.needsOwnEpoch(admission, voter.node.monitor().departures()))
+                .isTrue();
     }
 
     private void enableAutomaticRemoval() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.ClusterId;
 import io.whorl.core.spi.Transport;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.testing.TestWorld;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a node joins only a cluster to which its own contact points lead, whichever nodes dial it. */
 class StrangerGuardTest {
@@ -168,6 +170,34 @@ class StrangerGuardTest {
 
         assertThat(problems(2)).hasSize(1);
         assertThat(problems(0)).isEmpty();
+    }
+
+    @ParameterizedTest(name = "with contact point {0}")
+    @ValueSource(ints = {0, 1})
+    void the_replacement_of_a_member_neither_joins_another_cluster_nor_bootstraps_one(int contactPoint) {
+        start(0, 1);
+        WorldNode replacement = configure(1, 1, addresses(contactPoint));
+        replacement.options = config -> config.with(NodeOptions.REJOINS, new ClusterId(1));
+
+        replacement.start();
+        world.run(10_000);
+
+        assertThat(replacement.node.state()).isEmpty();
+        assertThat(world.node(0).node.state().orElseThrow().members()).hasSize(1);
+    }
+
+    @Test
+    void a_seed_without_its_data_waits_for_its_cluster_to_dial_it() {
+        List.of(0, 1, 2).forEach(node -> start(node, 1, 0));
+        world.node(0).kill();
+        world.node(0).storage = new TestStorage();
+        world.isolate(world.node(0));
+
+        world.node(0).start();
+        world.run(2_000);
+        world.heal();
+
+        awaitCluster(0, 1, 2);
     }
 
     private void start(int index, int foundingNodes, int... contactPoints) {

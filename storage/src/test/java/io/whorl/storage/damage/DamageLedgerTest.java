@@ -32,4 +32,30 @@ class DamageLedgerTest {
 
         assertThat(ledger.delaysSalvage(FIRST)).isTrue();
     }
+
+    @Test
+    void no_replica_is_salvaged_while_a_postponed_repair_may_affect_it() {
+        ledger.postponed.put("000004.sst", List.of(FIRST));
+        assertThat(ledger.isWanted()).isTrue();
+        assertThat(ledger.replicasWithLostEntries()).containsExactly(FIRST);
+        assertThat(ledger.delaysSalvage(FIRST)).isTrue();
+        assertThat(ledger.delaysSalvage(SECOND)).isFalse();
+
+        ledger.unreadable.add("000004.sst");
+        assertThat(ledger.delaysSalvage(SECOND)).isTrue();
+    }
+
+    @Test
+    void a_salvage_skips_a_file_that_is_beyond_repair_only_while_a_peer_can_restore_the_replica() {
+        assertThat(ledger.isWanted()).isFalse();
+        ledger.beyondRepair.add("000004.sst");
+        assertThat(ledger.isWanted()).isTrue();
+        assertThat(ledger.delaysSalvage(FIRST)).isTrue();
+
+        ledger.setRestorable(FIRST::equals);
+        assertThat(ledger.delaysSalvage(FIRST)).isFalse();
+
+        ledger.setRestorable(SECOND::equals);
+        assertThat(ledger.delaysSalvage(FIRST)).isTrue();
+    }
 }

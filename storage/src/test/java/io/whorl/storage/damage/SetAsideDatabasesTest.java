@@ -1,6 +1,7 @@
 package io.whorl.storage.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.support.SymbolicLinks;
@@ -61,5 +62,69 @@ class SetAsideDatabasesTest {
 
         assertThat(dump.getParent().toFile().list()).containsExactly("dump.txt");
         assertThat(directory.resolve("damaged-2")).doesNotExist();
+    }
+
+    @Test
+    void a_database_returns_with_its_own_markers(@TempDir Path directory) throws IOException {
+        DataDirectory data = withDatabase(directory);
+        SetAsideDatabases setAside = new SetAsideDatabases(data);
+        Files.writeString(data.durableMarker(), "synced");
+        Files.writeString(data.openMarker(), "crashed");
+
+        setAside.setAside();
+        assertThat(data.durableMarker()).doesNotExist();
+        Files.delete(data.openMarker());
+        setAside.putBack();
+
+        assertThat(data.durableMarker()).hasContent("synced");
+        assertThat(data.openMarker()).hasContent("crashed");
+    }
+
+    @Test
+    void the_latest_database_has_the_highest_number_of_either_kind(@TempDir Path directory) throws IOException {
+        SetAsideDatabases setAside = new SetAsideDatabases(withDatabase(directory));
+        Path oldest = Files.createDirectories(directory.resolve("former-2/rocks"));
+        Path older = Files.createDirectories(directory.resolve("former-9/rocks"));
+        Files.createDirectories(directory.resolve("damaged-1-copy/rocks"));
+
+        setAside.setAside();
+
+        Path latest = directory.resolve("damaged-10/rocks");
+        assertThat(setAside.databases()).containsExactly(oldest, older, latest);
+        assertThat(setAside.latest()).contains(latest);
+    }
+
+    @Test
+    void the_original_returns_if_its_copy_cannot_take_its_place(@TempDir Path directory) throws IOException {
+        DataDirectory data = withDatabase(directory);
+
+        assertThatThrownBy(new SetAsideDatabases(data)::replaceWithCopy)
+                .hasMessageContaining(data.repairCopy().getFileName().toString());
+
+        assertThat(data.database().resolve("000004.sst")).exists();
+    }
+
+    @Test
+    void deletes_nothing_beside_a_database_that_is_being_put_back(@TempDir Path directory) throws IOException {
+        SetAsideDatabases setAside = new SetAsideDatabases(withDatabase(directory));
+        setAside.setAside();
+        Files.createDirectory(directory.resolve("damaged-1/discarded"));
+
+        assertThat(setAside.deleteDiscardedFile()).isFalse();
+    }
+
+    @Test
+    void finds_nothing_in_a_directory_that_is_not_a_data_directory(@TempDir Path directory) throws IOException {
+        Files.createDirectories(directory.resolve("damaged-1/rocks"));
+
+        assertThat(new SetAsideDatabases(new DataDirectory(directory)).databases())
+                .isEmpty();
+    }
+
+    private static DataDirectory withDatabase(Path directory) throws IOException {
+        DataDirectory data = new DataDirectory(directory);
+        data.prepare();
+        Files.createFile(Files.createDirectory(data.database()).resolve("000004.sst"));
+        return data;
     }
 }

@@ -9,16 +9,19 @@ import io.whorl.core.membership.MembershipStore;
 import io.whorl.core.membership.NodeIdentity;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.NodeMemory;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which databases of former members are marked for deletion. */
 class FormerDatabaseTest {
@@ -29,26 +32,56 @@ class FormerDatabaseTest {
     @TempDir
     Path directory;
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_database_with_a_hint_is_neither_empty_nor_redundant(boolean hasHint) {
+    @ParameterizedTest(name = "with an entry in {0}")
+    @CsvSource({"DOTS, true, true", "RECORDS, false, true", "META, false, true", "HINTS, false, false"})
+    void a_database_with_data_is_not_empty_and_one_with_a_hint_is_not_redundant(
+            Space space, boolean isEmpty, boolean isRedundant) {
+        // In the meta space, this key marks a replica of registers.
+        endMembership(new WriteBatch().put(space, ReplicaKeys.promise(new ReplicaId(1, 0)), new byte[1]));
+        new SelfReplacement(config, directory).markRedundant();
+
+        SelfReplacement replacement = open(config);
+
+        Path former = replacement.setAside().latest().orElseThrow();
+        assertThat(ReplacementMarker.EMPTY.isIn(former)).isEqualTo(isEmpty);
+        assertThat(ReplacementMarker.REDUNDANT.isIn(former)).isEqualTo(isRedundant);
+        assertThat(replacement.damagedDatabases(replacement.configure(config).get(NodeOptions.REJOINS)))
+                .containsExactly(former);
+    }
+
+    @Test
+    void only_an_ephemeral_node_of_the_same_cluster_sets_the_database_aside() {
+        endMembership(new WriteBatch());
+
+        assertThat(open(config.with(NodeOptions.EPHEMERAL, false)).setAside().databases())
+                .isEmpty();
+        assertThat(open(config.with(NodeOptions.CLUSTER_NAME, "other"))
+                        .setAside()
+                        .databases())
+                .isEmpty();
+    }
+
+    @Test
+    void an_ephemeral_node_that_is_still_a_member_keeps_its_database() {
+        Whorl.builder().dataDirectory(directory).partitions(1).start().close();
+
+        assertThat(open(config).setAside().databases()).isEmpty();
+    }
+
+    private void endMembership(WriteBatch data) {
         Whorl.builder().dataDirectory(directory).partitions(1).start().close();
         try (StorageEngine engine = config.get(HostOptions.MEMORY).storage(directory)) {
             // With another id, the node is no member in the stored state.
             new MembershipStore(engine).save(new NodeIdentity(new NodeId(1), config.get(NodeOptions.CLUSTER_NAME)));
-            if (hasHint) {
-                engine.apply(new WriteBatch().put(Space.HINTS, new byte[32], new byte[1]));
-            }
+            engine.apply(data);
         }
-        SelfReplacement replacement = new SelfReplacement(config, directory);
-        replacement.markRedundant();
+    }
 
+    private SelfReplacement open(Config options) {
+        SelfReplacement replacement = new SelfReplacement(options, directory);
         replacement
                 .open(() -> Optional.of(Address.parse("member.invalid:7701")))
                 .close();
-
-        Path former = replacement.setAside().latest().orElseThrow();
-        assertThat(ReplacementMarker.EMPTY.isIn(former)).isEqualTo(!hasHint);
-        assertThat(ReplacementMarker.REDUNDANT.isIn(former)).isEqualTo(!hasHint);
+        return replacement;
     }
 }

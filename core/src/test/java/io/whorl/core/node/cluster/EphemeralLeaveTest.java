@@ -8,6 +8,7 @@ import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.node.runtime.NodePhase;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.MemberFacts;
@@ -234,6 +235,100 @@ class EphemeralLeaveTest {
 
         assertThat(nodes.get(4).node.monitor().phase()).isEqualTo(NodePhase.REMOVED);
         assertThat(nodes.get(4).node.monitor().wasRedundant()).isEqualTo(!isOtherRemovedToo);
+    }
+
+    @Test
+    void a_node_that_is_cut_off_waits_for_the_end_of_a_short_partition_even_without_a_timeout() {
+        start(3);
+        WorldNode node = nodes.get(2);
+        world.isolate(node);
+
+        node.node.handOver(0, MAX_STALL, failure -> outcomes.put(node, failure));
+        world.run(4_000);
+        assertThat(outcomes).isEmpty();
+
+        world.run(5_000);
+        assertThat(outcomes.get(node)).isPresent();
+    }
+
+    @Test
+    void a_node_without_a_timeout_still_hands_over_its_last_copies() {
+        start(2);
+        stallMoves();
+
+        nodes.get(1).node.handOver(0, MAX_STALL, failure -> outcomes.put(nodes.get(1), failure));
+        world.run(60_000);
+
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void a_node_does_not_end_before_its_timeout_although_the_others_could_finish() {
+        start(4);
+        stallMoves();
+
+        nodes.get(3).node.handOver(20 * SECOND, SECOND, failure -> outcomes.put(nodes.get(3), failure));
+        world.run(19_000);
+
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void a_member_that_closes_without_leaving_does_not_end_a_handover_to_members_that_stay() {
+        start(5);
+        nodes.get(0).bucket("single", BucketOptions.builder().replicas(1).build());
+        stallMoves();
+        close(4);
+        world.run(6_000);
+
+        nodes.get(3).drainAndExit();
+        world.run(10_000);
+
+        assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void a_node_that_restarts_during_its_handover_stays_a_member() {
+        start(3);
+        stallMoves();
+        WorldNode node = nodes.get(2);
+        node.node.beginHandover();
+        world.until(() -> state().has(node.id(), Member.MembershipStatus.LEAVING));
+
+        node.kill();
+        node.start();
+        world.run(5_000);
+
+        assertThat(state().has(node.id(), Member.MembershipStatus.ACTIVE)).isTrue();
+    }
+
+    @Test
+    void a_node_that_is_removed_from_a_pair_may_have_acknowledged_writes_alone() {
+        start(2);
+        int voter = state().voters().contains(nodes.get(0).id()) ? 0 : 1;
+        WorldNode lost = nodes.get(1 - voter);
+        lost.kill();
+        nodes.get(voter).change(new ClusterChange.Remove(lost.id()));
+        world.run(5_000);
+
+        lost.start();
+        world.until(() -> lost.stopReason != null);
+
+        assertThat(lost.node.monitor().phase()).isEqualTo(NodePhase.REMOVED);
+        assertThat(lost.node.monitor().wasRedundant()).isFalse();
+    }
+
+    @Test
+    void a_node_that_is_cut_off_keeps_waiting_although_one_of_three_voters_has_just_closed() {
+        start(3);
+        nodes.get(1).drainAndExit();
+        world.until(() -> !nodes.get(1).isAlive());
+        world.isolate(nodes.get(2));
+
+        close(2);
+        world.run(4_000);
+
+        assertThat(outcomes).isEmpty();
     }
 
     private void start(int size) {

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
  */
 class MoveChangesTest {
     private static final int WALKS = 300;
+    private static final int QUICK_WALKS = 15;
     private static final int STEPS = 120;
 
     private SplittableRandom random;
@@ -56,7 +57,16 @@ class MoveChangesTest {
     @Test
     @Tag("slow")
     void every_random_walk_keeps_readers_complete_and_stabilizes_at_its_target_ring() {
-        for (int walk = 0; walk < WALKS; walk++) {
+        walk(QUICK_WALKS, WALKS);
+    }
+
+    @Test
+    void a_few_random_walks_keep_readers_complete_and_stabilize_at_their_target_rings() {
+        walk(0, QUICK_WALKS);
+    }
+
+    private void walk(int first, int end) {
+        for (int walk = first; walk < end; walk++) {
             begin(walk);
             for (int step = 0; step < STEPS; step++) {
                 try {

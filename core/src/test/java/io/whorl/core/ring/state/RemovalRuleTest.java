@@ -8,6 +8,7 @@ import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.Member.MembershipStatus;
+import io.whorl.core.ring.Move;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.MemberFacts.Medium;
 import io.whorl.core.ring.state.MemberFacts.Occasion;
@@ -34,6 +35,8 @@ class RemovalRuleTest {
     private ClusterState state;
     private Medium medium = Medium.DISK;
     private boolean isEphemeral = true;
+    private boolean isObserverEphemeral = true;
+    private List<NodeId> newcomers = List.of();
     private boolean hasHints;
     private boolean wasInEveryMajority;
 
@@ -210,6 +213,150 @@ class RemovalRuleTest {
                 .isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, false, true", "false, true, true", "false, false, false"})
+    void a_member_whose_data_has_ended_is_given_up_at_once_if_it_or_the_observer_is_ephemeral(
+            boolean member, boolean observer, boolean isPermitted) {
+        start(3, BucketOptions.builder().replicas(1).build());
+        medium = Medium.MEMORY;
+        isEphemeral = member;
+        isObserverEphemeral = observer;
+
+        assertThat(decide(Occasion.ABSENCE, Presence.CLOSED, 0).isPermitted()).isEqualTo(isPermitted);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Occasion.class)
+    void the_last_replica_on_a_disk_is_never_given_up(Occasion occasion) {
+        start(3, BucketOptions.builder().replicas(1).build());
+        leave(MEMBER);
+        apply(new ClusterChange.BeginMoves(SELF, 32));
+
+        assertThat(Presence.values())
+                .noneMatch(presence -> decide(occasion, presence, 600).isPermitted());
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ABSENCE", "SUCCESSOR", "OTHER_JOINED", "OTHER_RESTARTED"})
+    void a_silent_member_without_a_directory_may_still_have_its_data(Occasion occasion) {
+        start(3, BucketOptions.builder().replicas(1).build());
+        medium = Medium.MEMORY;
+        leave(MEMBER);
+        apply(new ClusterChange.BeginMoves(SELF, 32));
+
+        assertThat(decide(occasion, Presence.DEAD, 59).isPermitted()).isFalse();
+    }
+
+    @Test
+    void a_member_that_has_come_back_is_not_overdue() {
+        start(3, BucketOptions.defaults());
+
+        assertThat(decide(Occasion.ABSENCE, Presence.PRESENT, 600).isDue()).isFalse();
+    }
+
+    @Test
+    void one_of_the_last_two_members_that_stay_is_not_given_up_for_its_absence() {
+        start(3, BucketOptions.builder().writeQuorum(1).build());
+        assertThat(decide(Occasion.ABSENCE, Presence.DEAD, 60).safeguard()).isEqualTo(Safeguard.KEYS);
+
+        leave(OTHER);
+
+        assertThat(objection(Occasion.ABSENCE, Presence.DEAD, 600)).contains("acknowledged writes");
+    }
+
+    @ParameterizedTest(name = "{0} members, N = {1}")
+    @CsvSource({"2, 2, false", "2, 3, false", "3, 2, true"})
+    void two_replicas_spare_one_only_if_there_is_a_fallback_node(int members, int replicas, boolean isPermitted) {
+        start(members, BucketOptions.builder().replicas(replicas).build());
+        leave(MEMBER);
+
+        assertThat(decide(Occasion.OWN_END, Presence.PRESENT, 0).isPermitted()).isEqualTo(isPermitted);
+    }
+
+    @Test
+    void a_third_member_that_has_no_slot_yet_does_not_have_the_writes_of_a_pair() {
+        start(2, BucketOptions.defaults());
+        apply(new ClusterChange.Admit(member(3), Optional.empty()));
+
+        assertThat(objection(Occasion.ABSENCE, Presence.DEAD, 0)).contains("on two members");
+    }
+
+    @Test
+    void a_bounded_bucket_needs_no_write_quorum_but_every_other_bucket_counts() {
+        start(2, BucketOptions.builder().maxBytes(1 << 24).build());
+        assertThat(decide(Occasion.ABSENCE, Presence.DEAD, 60).isPermitted()).isTrue();
+
+        apply(new ClusterChange.CreateBucket("later", BucketOptions.defaults()));
+        assertThat(objection(Occasion.ABSENCE, Presence.DEAD, 60)).contains("'later'");
+    }
+
+    @Test
+    void a_bucket_that_is_getting_more_replicas_counts_with_those_that_it_has() {
+        start(3, BucketOptions.defaults());
+        apply(new ClusterChange.CreateBucket(
+                "growing", BucketOptions.builder().replicas(1).build()));
+        apply(new ClusterChange.ChangeBucket("growing", BucketOptions.defaults()));
+
+        assertThat(objection(Occasion.REMOVE_AFTER, Presence.DEAD, 0)).contains("last replica", "'growing'");
+    }
+
+    @Test
+    void a_node_that_ends_relies_on_no_new_member() {
+        start(3, BucketOptions.defaults());
+        leave(MEMBER);
+        newcomers = List.of(OTHER);
+
+        assertThat(objection(Occasion.OWN_END, Presence.PRESENT, 0)).contains("not ready");
+    }
+
+    @Test
+    void an_empty_node_replaces_no_member_that_may_have_a_write_alone() {
+        start(3, BucketOptions.builder().writeQuorum(1).build());
+
+        assertThat(objection(Occasion.EMPTY_DIRECTORY, Presence.DEAD, 0)).contains("W = 1");
+        assertThat(LastCopyCheck.objectionToSelfReplacement(state, MEMBER, any -> true)
+                        .orElseThrow()
+                        .reason())
+                .contains("W = 1");
+    }
+
+    @Test
+    void a_member_that_lacks_a_partition_or_is_one_of_three_owners_may_have_missed_a_majority() {
+        for (int replicas : new int[] {1, 3}) {
+            start(3, BucketOptions.builder().linearizable().replicas(replicas).build());
+
+            assertThat(new RegisterWitness(state.epoch() - 1).after(state, SELF).wasInEveryMajority())
+                    .isFalse();
+        }
+    }
+
+    @Test
+    void a_replica_that_is_being_rebuilt_does_not_count_in_any_partition() {
+        start(4, BucketOptions.defaults());
+        leave(OTHER);
+        state.memberIds().forEach(node -> apply(new ClusterChange.BeginMoves(node, 32)));
+        ClusterState moving = state;
+        List<Move> moves = moving.layout().moves().stream()
+                .filter(move -> moving.slots(moving.bucket("b").orElseThrow(), move.partition())
+                                .isReader(MEMBER)
+                        && !move.involves(MEMBER))
+                .toList();
+
+        assertThat(moves).isNotEmpty().allSatisfy(move -> {
+            state = moving;
+            apply(new ClusterChange.ExcludeSource(new ClusterChange.MoveId(move.partition(), move.startEpoch())));
+            assertThat(objection(Occasion.EMPTY_DIRECTORY, Presence.DEAD, 0)).contains("being rebuilt");
+        });
+    }
+
+    @Test
+    void the_vote_of_a_damaged_member_does_not_count_for_its_replacement() {
+        start(3, BucketOptions.builder().writeQuorum(3).build());
+
+        assertThat(LastCopyCheck.objectionToSelfReplacement(state, MEMBER, node -> !node.equals(OTHER)))
+                .contains(new LastCopyCheck.Objection("is needed for a majority of the voters", false));
+    }
+
     private void start(int size, BucketOptions options) {
         List<Member> members =
                 IntStream.rangeClosed(1, size).mapToObj(RemovalRuleTest::member).toList();
@@ -221,7 +368,11 @@ class RemovalRuleTest {
     }
 
     private void leave(NodeId node) {
-        state = state.after(new ClusterChange.Leave(node)).state();
+        apply(new ClusterChange.Leave(node));
+    }
+
+    private void apply(ClusterChange change) {
+        state = state.after(change).state();
     }
 
     private String objection(Occasion occasion, Presence presence, int seconds) {
@@ -230,7 +381,7 @@ class RemovalRuleTest {
 
     private RemovalVerdict decide(Occasion occasion, Presence presence, int seconds) {
         MemberFacts.Observer observer =
-                new MemberFacts.Observer(responsive, List.of(), true, hasHints, wasInEveryMajority);
+                new MemberFacts.Observer(responsive, newcomers, isObserverEphemeral, hasHints, wasInEveryMajority);
         return RemovalRule.decide(
                 state,
                 new MemberFacts(MEMBER, occasion, presence, seconds * 1_000_000_000L, isEphemeral, medium, observer));

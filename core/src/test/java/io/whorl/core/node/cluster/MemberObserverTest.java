@@ -1,0 +1,166 @@
+package io.whorl.core.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.DataMessage;
+import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.ring.state.MemberFacts;
+import io.whorl.core.ring.state.MemberFacts.Medium;
+import io.whorl.core.ring.state.MemberFacts.Presence;
+import io.whorl.core.testing.TestWorld;
+import io.whorl.core.testing.WorldNode;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests what the first node knows about the last one, and what it does with that. */
+class MemberObserverTest {
+    private final TestWorld world = new TestWorld(5);
+    private List<WorldNode> nodes;
+    private WorldNode self;
+    private WorldNode member;
+
+    @Test
+    void a_member_that_responds_to_others_is_present() {
+        start(3, true);
+
+        world.cut(self, member);
+        world.run(20_000);
+
+        assertThat(facts().presence()).isEqualTo(Presence.PRESENT);
+        assertThat(facts().absentNanos()).isZero();
+        assertThat(facts().observer().responsive())
+                .containsExactlyInAnyOrder(self.id(), nodes.get(1).id());
+    }
+
+    @Test
+    void a_node_in_a_minority_takes_no_member_for_dead() {
+        start(3, true);
+
+        world.isolate(self);
+        world.run(30_000);
+
+        assertThat(facts().presence()).isEqualTo(Presence.UNREACHABLE);
+        assertThat(facts().absentNanos()).isZero();
+    }
+
+    @Test
+    void the_minute_of_a_member_begins_again_with_each_absence() {
+        start(3, true);
+
+        for (int i = 0; i < 2; i++) {
+            world.isolate(member);
+            world.run(50_000);
+            assertThat(facts().presence()).isEqualTo(Presence.DEAD);
+            world.heal();
+            world.run(5_000);
+        }
+
+        assertThat(state().removed()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_restarted_node_remembers_what_kind_of_member_it_has_not_met_yet(boolean isEphemeral) {
+        start(3, !isEphemeral);
+        member.kill();
+        member.options = config -> config.with(NodeOptions.EPHEMERAL, isEphemeral);
+        member.start();
+        world.run(10_000);
+        member.kill();
+        self.kill();
+
+        self.start();
+        world.run(20_000);
+
+        assertThat(facts().presence()).isEqualTo(Presence.NOT_MET);
+        assertThat(facts().isEphemeral()).isEqualTo(isEphemeral);
+        assertThat(facts().medium()).isEqualTo(Medium.DISK);
+    }
+
+    @Test
+    void a_closed_member_that_has_not_reported_is_not_taken_to_have_lost_its_data() {
+        world.loses = message -> message.is(DataMessage.class);
+        start(3, false);
+
+        member.drainAndExit();
+        world.until(() -> !member.isAlive());
+
+        assertThat(facts().presence()).isEqualTo(Presence.CLOSED);
+        assertThat(facts().hasLostData()).isFalse();
+    }
+
+    @Test
+    void a_node_does_not_rely_on_a_member_that_has_said_goodbye() {
+        start(3, false);
+        member.kill();
+
+        nodes.get(1).node.drain(() -> {});
+        world.run(100);
+
+        assertThat(facts().observer().responsive()).containsExactly(self.id());
+        assertThat(self.node.monitor().departures().closing())
+                .as("members whose data is about to end")
+                .isEmpty();
+    }
+
+    @Test
+    void a_node_knows_that_it_has_hints_and_that_it_may_have_missed_a_majority() {
+        start(4, false);
+        BucketDefinition bucket = self.bucket("b", BucketOptions.defaults());
+        self.bucket("r", BucketOptions.builder().linearizable().build());
+        member.kill();
+        assertThat(facts().observer().hasHints()).isFalse();
+
+        IntStream.range(0, 20).forEach(key -> self.put(bucket, "k" + key, "v"));
+
+        assertThat(facts().observer().hasHints()).isTrue();
+        assertThat(facts().observer().wasInEveryMajority()).isFalse();
+    }
+
+    @Test
+    void nodes_that_are_closing_remove_no_member() {
+        start(3, true);
+        nodes.forEach(node -> node.node.drain(() -> {}));
+        world.run(1_000);
+
+        member.kill();
+        world.run(70_000);
+
+        assertThat(state().removed()).isEmpty();
+    }
+
+    @Test
+    void a_dead_member_stays_while_another_that_may_share_its_writes_is_dead_too() {
+        start(5, true);
+        self.bucket("b", BucketOptions.builder().replicas(5).writeQuorum(2).build());
+
+        nodes.subList(3, 5).forEach(WorldNode::kill);
+        world.run(90_000);
+
+        assertThat(state().removed()).isEmpty();
+    }
+
+    private void start(int size, boolean areEphemeral) {
+        for (int i = 0; i < size; i++) {
+            world.node(i).options = config -> config.with(NodeOptions.EPHEMERAL, areEphemeral);
+        }
+        nodes = world.cluster(size);
+        self = nodes.get(0);
+        member = nodes.get(size - 1);
+        world.run(1_000);
+    }
+
+    private MemberFacts facts() {
+        return self.node.monitor().departures().of(member.id()).orElseThrow();
+    }
+
+    private ClusterState state() {
+        return self.node.state().orElseThrow();
+    }
+}

@@ -1,0 +1,120 @@
+package io.whorl.core.node.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.message.DataMessage.DamageReport;
+import io.whorl.core.message.DataMessage.DataReport;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.testing.TestWorld;
+import io.whorl.core.testing.WorldNode;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The node with the middle id surveys two peers, whose reports the test writes. */
+class ReplicaSurveyTest {
+    private static final Optional<DamageReport> INTACT = Optional.of(new DamageReport(List.of(), List.of(), false));
+    private static final Optional<DamageReport> STOPPING = Optional.of(new DamageReport(List.of(), List.of(), true));
+    private static final Optional<DamageReport> OLDER_AND_INCOMPLETE = Optional.empty();
+
+    private final TestWorld world = new TestWorld(1);
+    private final List<WorldNode> nodes = world.cluster(3).stream()
+            .sorted(Comparator.comparing(WorldNode::id))
+            .toList();
+    private final WorldNode self = nodes.get(1);
+    private final ReplicaId replica =
+            new ReplicaId(self.bucket("b", BucketOptions.defaults()).number(), 0);
+    private final ReplicaSurvey survey = self.node.dataReports().newSurvey();
+
+    @BeforeEach
+    void drop_the_real_reports() {
+        world.run(1_000);
+        world.loses = message -> message.is(DataReport.class);
+    }
+
+    @Test
+    void a_replica_is_restorable_only_from_a_peer_that_reports_it_as_intact() {
+        assertThat(survey.restorableReplicas()).rejects(replica);
+
+        report(damaged(replica), OLDER_AND_INCOMPLETE);
+        assertThat(survey.restorableReplicas()).rejects(replica).accepts(new ReplicaId(replica.bucket(), 1));
+
+        report(damaged(replica), INTACT);
+        assertThat(survey.restorableReplicas()).accepts(replica);
+    }
+
+    @Test
+    void missing_and_old_reports_prove_nothing() {
+        survey.arePeersIntact();
+        world.run(100);
+        assertThat(survey.arePeersIntact()).isFalse();
+        assertThat(survey.incompleteReplicas(self.id())).isPresent();
+
+        report(INTACT, INTACT);
+        assertThat(survey.arePeersIntact()).isTrue();
+
+        world.run(6_000);
+        assertThat(survey.arePeersIntact()).isFalse();
+    }
+
+    @Test
+    void a_node_does_not_stop_while_a_damaged_peer_needs_it() {
+        ReplicaId registers = new ReplicaId(
+                self.bucket("r", BucketOptions.builder().linearizable().build()).number(), 0);
+        assertThat(survey.requestStop()).isFalse();
+
+        for (Optional<DamageReport> damage : List.of(damaged(replica), damaged(registers), OLDER_AND_INCOMPLETE)) {
+            report(INTACT, damage);
+            assertThat(survey.requestStop()).isFalse();
+            assertThat(survey.isStopping()).isFalse();
+        }
+    }
+
+    @Test
+    void a_node_stops_only_if_reports_after_its_announcement_show_no_other() {
+        survey.requestStop();
+        report(INTACT, STOPPING);
+        assertThat(survey.requestStop()).isFalse();
+        assertThat(survey.isStopping()).isTrue();
+
+        report(STOPPING, INTACT);
+        assertThat(survey.requestStop()).isFalse();
+        assertThat(survey.isStopping()).isFalse();
+
+        report(INTACT, INTACT);
+        assertThat(survey.requestStop()).as("the announcement").isFalse();
+        assertThat(survey.requestStop()).as("without newer reports").isFalse();
+        report(INTACT, INTACT);
+        assertThat(survey.requestStop()).isTrue();
+    }
+
+    @Test
+    void a_member_is_not_replaced_while_its_peers_have_not_caught_up() {
+        survey.incompleteReplicas(self.id());
+        report(INTACT, Optional.of(new DamageReport(List.of(), List.of(replica), false)));
+        assertThat(survey.incompleteReplicas(self.id()).orElseThrow()).contains("not caught up");
+
+        report(INTACT, INTACT);
+        assertThat(survey.incompleteReplicas(self.id())).isEmpty();
+    }
+
+    private static Optional<DamageReport> damaged(ReplicaId replica) {
+        return Optional.of(new DamageReport(List.of(replica), List.of(), false));
+    }
+
+    private void report(Optional<DamageReport> ofLowerId, Optional<DamageReport> ofHigherId) {
+        receive(nodes.get(0), ofLowerId);
+        receive(nodes.get(2), ofHigherId);
+        world.run(10);
+    }
+
+    private void receive(WorldNode peer, Optional<DamageReport> damage) {
+        DataReportExchange reports = self.node.dataReports();
+        reports.onMessage(
+                peer.id(),
+                new DataReport(reports.nextRequestId(), true, damage.isEmpty() ? 1 : 0, 0, List.of(), damage));
+    }
+}

@@ -1,0 +1,143 @@
+package io.whorl.core.ring.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.membership.RemovalCheck;
+import io.whorl.core.message.value.Failure;
+import io.whorl.core.ring.Address;
+import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.Member.MembershipStatus;
+import io.whorl.core.ring.Move;
+import io.whorl.core.ring.Move.MovePhase;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.MemberFacts.Medium;
+import io.whorl.core.ring.state.MemberFacts.Occasion;
+import io.whorl.core.ring.state.MemberFacts.Presence;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which absent members an admission gives up, and what a voter checks before a removal. */
+class MemberChangesTest {
+    private static final NodeId SELF = new NodeId(1);
+    private static final NodeId ABSENT = new NodeId(2);
+    private static final BucketOptions REGISTERS =
+            BucketOptions.builder().linearizable().build();
+
+    private ClusterState state;
+
+    @ParameterizedTest(name = "in zone {0}, with W = {1}")
+    @CsvSource({"a, 2, true", "b, 2, false", "a, 1, false"})
+    void a_new_member_succeeds_an_absent_one_of_its_zone_whose_writes_the_others_have(
+            String zone, int writeQuorum, boolean succeeds) {
+        start(3, BucketOptions.builder().writeQuorum(writeQuorum).build());
+        ClusterStateDraft draft = new ClusterStateDraft(state, PlantedBugs.NONE, departures(false));
+
+        draft.apply(new ClusterChange.Admit(member(4, zone), Optional.empty()));
+
+        assertThat(draft.build().removed().contains(ABSENT)).isEqualTo(succeeds);
+    }
+
+    @Test
+    void a_voter_lets_registers_continue_on_one_of_two_members_only_if_it_was_in_every_majority_and_stays_alone() {
+        start(2, REGISTERS);
+        ClusterChange removal = new ClusterChange.Remove(ABSENT);
+        ClusterChange replacement = new ClusterChange.Admit(member(3, "a"), Optional.of(ABSENT));
+
+        assertThat(objection(removal, true)).isEmpty();
+        assertThat(objection(removal, false)).contains("majority");
+        assertThat(objection(replacement, true)).contains("majority");
+    }
+
+    @Test
+    void a_leave_is_not_complete_while_the_member_has_a_slot() {
+        start(3, BucketOptions.defaults());
+
+        apply(new ClusterChange.Leave(ABSENT));
+
+        assertThat(state.after(new ClusterChange.CompleteLeave(ABSENT)).verdict())
+                .asString()
+                .contains("not handed over");
+    }
+
+    @Test
+    void a_revoked_leave_gives_no_slot_away_and_brings_no_removed_member_back() {
+        start(3, BucketOptions.defaults());
+        apply(new ClusterChange.Leave(ABSENT));
+        ClusterChange revocation =
+                new ClusterChange.RevokeLeave(state.member(ABSENT).orElseThrow());
+
+        apply(revocation);
+        assertThat(state.layout().target().orElse(state.ring()).nodes()).contains(ABSENT);
+
+        apply(new ClusterChange.Remove(ABSENT));
+        assertThat(state.after(revocation).verdict()).asString().contains("no member");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_lost_slot_goes_before_that_of_a_leaving_member(boolean hasSmallerBucket) {
+        start(3, REGISTERS);
+        if (hasSmallerBucket) {
+            apply(new ClusterChange.CreateBucket(
+                    "single", BucketOptions.builder().replicas(1).build()));
+        }
+        NodeId leaving = new NodeId(3);
+        apply(new ClusterChange.Leave(leaving));
+        apply(new ClusterChange.Remove(ABSENT));
+
+        List.of(SELF, leaving).forEach(node -> apply(new ClusterChange.BeginMoves(node, 32)));
+
+        assertThat(state.layout().moves())
+                .extracting(Move::phase)
+                .contains(MovePhase.REMOVING_LOST)
+                .doesNotContain(MovePhase.REMOVING);
+    }
+
+    @Test
+    void the_facts_about_one_member_do_not_apply_to_another() {
+        start(3, BucketOptions.defaults());
+
+        assertThat(state.memberIds()).filteredOn(departures(false)::isAbsent).containsExactly(ABSENT);
+        assertThat(state.memberIds()).as("members whose data has ended").noneMatch(departures(false)::contains);
+    }
+
+    private String objection(ClusterChange change, boolean wasInEveryMajority) {
+        return RemovalCheck.objection(state, change, Safeguard.KEYS, departures(wasInEveryMajority))
+                .map(Failure::detail)
+                .orElse("");
+    }
+
+    private Departures departures(boolean wasInEveryMajority) {
+        MemberFacts.Observer observer =
+                new MemberFacts.Observer(state.memberIds(), List.of(), true, false, wasInEveryMajority);
+        return new Departures(
+                List.of(),
+                List.of(new MemberFacts(ABSENT, Occasion.ABSENCE, Presence.DEAD, 0, true, Medium.DISK, observer)));
+    }
+
+    private void start(int size, BucketOptions options) {
+        List<Member> members = IntStream.rangeClosed(1, size)
+                .mapToObj(number -> member(number, "a"))
+                .toList();
+        state = ClusterState.bootstrap(new ClusterId(1), "test", members, 32, List.of())
+                .withLevel(ClusterLevel.LATEST);
+        apply(new ClusterChange.CreateBucket("b", options));
+    }
+
+    private void apply(ClusterChange change) {
+        state = state.after(change).state();
+    }
+
+    private static Member member(int number, String zone) {
+        return new Member(new NodeId(number), new Address("n" + number, 1), zone, 1, MembershipStatus.ACTIVE);
+    }
+}

@@ -1,0 +1,133 @@
+package io.whorl.internal.admin;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
+
+import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Codec;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.ChangeMessage.ChangeRequest;
+import io.whorl.core.message.HintMessage;
+import io.whorl.core.message.Message;
+import io.whorl.core.message.MoveMessage;
+import io.whorl.core.message.value.Callback;
+import io.whorl.core.ring.Layout;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.VirtualTime;
+import io.whorl.testkit.simulation.product.World;
+import java.time.Duration;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests what keeps a deployment from stopping the next node. */
+class SafeStopCheckTest {
+    private SimulatedCluster cluster;
+
+    @Test
+    void no_node_may_stop_while_a_member_is_down() {
+        VirtualTime.run(world -> {
+            start(world, 3, 3, true);
+            cluster.stop(2);
+            assertWaits("does not respond");
+
+            cluster.startAll();
+            cluster.node(0).awaitNextMayStop(Duration.ofMinutes(2));
+        });
+    }
+
+    @Test
+    void no_node_may_stop_while_slots_move() {
+        VirtualTime.run(world -> {
+            start(world, 3, 2, true);
+            drop(message -> message instanceof MoveMessage);
+            change(new ClusterChange.ChangeBucket("values", BucketOptions.defaults()));
+            world.sleep(Duration.ofSeconds(2));
+
+            assertWaits("slots are left to move");
+        });
+    }
+
+    @Test
+    void no_node_may_stop_while_a_former_replica_remains() {
+        VirtualTime.run(world -> {
+            start(world, 4, 4, true);
+            // The fourth member is no voter, so it has to send this request.
+            drop(message -> message instanceof ChangeRequest request
+                    && request.change() instanceof ClusterChange.ReplicasDropped);
+            change(new ClusterChange.ChangeBucket("values", BucketOptions.defaults()));
+            world.await(
+                    "a replica is given up", () -> !layout().formerReplicas().isEmpty());
+
+            assertWaits("since 0 slots are left to move");
+        });
+    }
+
+    @Test
+    void no_node_may_stop_while_a_member_keeps_hints() {
+        VirtualTime.run(world -> {
+            start(world, 4, 3, true);
+            cluster.stop(3);
+            putValues();
+            drop(message -> message instanceof HintMessage.HandoffResponse);
+            cluster.startAll();
+
+            assertWaits("hints that it has not handed off");
+        });
+    }
+
+    @Test
+    void no_node_may_stop_while_the_only_copy_of_a_key_is_in_memory() {
+        VirtualTime.run(world -> {
+            start(world, 2, 1, false);
+            cluster.node(0).protocol().dataReports().count();
+
+            assertWaits("has one copy of each key");
+        });
+    }
+
+    private void start(World world, int nodes, int replicas, boolean arePersistent) throws InterruptedException {
+        cluster = world.cluster("simulated")
+                .nodes(nodes)
+                .options(config -> config.with(NodeOptions.ZONE, "")
+                        .with(NodeOptions.PARTITIONS, 4)
+                        .with(NodeOptions.PERSISTENT, arePersistent))
+                .start();
+        cluster.node(0)
+                .createBucket(
+                        "values", BucketOptions.builder().replicas(replicas).build());
+        putValues();
+    }
+
+    private void putValues() {
+        Bucket<Integer, Integer> values = cluster.node(0).bucket("values", Codec.int32(), Codec.int32());
+        IntStream.range(0, 20).forEach(key -> values.put(key, key));
+    }
+
+    private void change(ClusterChange change) {
+        cluster.node(0)
+                .protocol()
+                .changeSubmitter()
+                .change(
+                        change,
+                        Duration.ofMinutes(1).toNanos(),
+                        Callback.of(state -> {}, failure -> fail(failure.detail())));
+    }
+
+    private Layout layout() {
+        return cluster.registry().newestState().orElseThrow().layout();
+    }
+
+    private void drop(Predicate<Message> messages) {
+        cluster.network()
+                .holdMessages((sender, message) ->
+                        messages.test(message) ? Duration.ofHours(1).toNanos() : 0);
+    }
+
+    private void assertWaits(String reason) {
+        assertThatThrownBy(() -> cluster.node(0).awaitNextMayStop(Duration.ofSeconds(20)))
+                .hasMessageContaining(reason);
+    }
+}
