@@ -805,6 +805,22 @@
       </properties>
     </profile>
 
+    <!-- mvn -q -Pmutate -pl src/mutation -am -Dsince=COMMIT: runs PIT on the changed lines. Only this profile downloads PIT. -->
+    <profile>
+      <id>mutate</id>
+      <modules>
+        <module>src/mutation</module>
+      </modules>
+      <build>
+        <defaultGoal>process-test-classes</defaultGoal>
+      </build>
+      <properties>
+        <whorl.examples>examples/sessions</whorl.examples>
+        <enforcer.skip>true</enforcer.skip>
+        <forbiddenapis.skip>true</forbiddenapis.skip>
+      </properties>
+    </profile>
+
     <!-- mvn -q -Pbenchmark -Dsuite=growth [-Doptions="..."] [-Dwrite=true]: runs a benchmark suite. Only this profile
          downloads the libraries of the other stores. -->
     <profile>
