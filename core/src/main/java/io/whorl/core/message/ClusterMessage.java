@@ -60,10 +60,17 @@ public sealed interface ClusterMessage extends Message
     record FetchState() implements ClusterMessage {}
 
     /**
-     * An empty message that carries only the envelope's epoch. It is sent to an address to make the transport connect
+     * A message that carries little more than the envelope's epoch. It is sent to an address to make the transport connect
      * to it.
+     *
+     * @param closing true if the sender has begun to close, but still takes requests until its {@link Goodbye}. An older node ignores that
      */
-    record EpochBeacon() implements ClusterMessage {}
+    record EpochBeacon(boolean closing) implements ClusterMessage {
+
+        public EpochBeacon() {
+            this(false);
+        }
+    }
 
     /**
      * Announces that the sender is shutting down. The receiver must send it no new requests; the sender still responds

@@ -88,6 +88,24 @@ class ClosedMembersTest {
     }
 
     @Test
+    void a_node_that_starts_while_a_closing_member_still_waits_for_its_calls_takes_its_place() {
+        start(3);
+        WorldNode closing = running.remove(0);
+        closing.node.prepareDrain();
+        world.run(10);
+
+        WorldNode next = newNode().contacts(running.get(0));
+        next.start();
+        world.run(2_000);
+        assertThat(next.ready).isFalse();
+        closing.drainAndExit();
+        running.add(next);
+        world.until(() -> next.ready && RebalanceProgress.isStable(state()));
+
+        assertServedByRunningNodes();
+    }
+
+    @Test
     void the_last_of_several_nodes_that_close_at_almost_the_same_time_can_admit_a_successor() {
         for (int seed = 0; seed < 40; seed++) {
             world = new TestWorld(seed);

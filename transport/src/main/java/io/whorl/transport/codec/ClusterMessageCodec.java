@@ -22,8 +22,8 @@ final class ClusterMessageCodec {
             MessageKind.of(
                     EpochBeacon.class,
                     MessageCase.BEAT,
-                    (m, out) -> out.setBeat(Wire.Beat.getDefaultInstance()),
-                    in -> new EpochBeacon()),
+                    (m, out) -> out.setBeat(Wire.Beat.newBuilder().setClosing(m.closing())),
+                    in -> new EpochBeacon(in.getBeat().getClosing())),
             MessageKind.of(
                     DiscoverCluster.class,
                     MessageCase.SEEK,

@@ -293,7 +293,7 @@ public final class MessageGenerator extends ValueGenerator {
             () -> new ClusterMessage.StateUpdate(state()),
             ClusterMessage.FetchState::new,
             () -> new ClusterMessage.JoinDeferred(text()),
-            ClusterMessage.EpochBeacon::new,
+            () -> new ClusterMessage.EpochBeacon(flag()),
             ClusterMessage.Goodbye::new,
             ClusterMessage.GoodbyeAck::new,
             () -> new LivenessMessage.Ping(number(), positive(), updates(), positive()),

@@ -1,5 +1,6 @@
 package io.whorl.core.node.cluster;
 
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.congestion.Backoff;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.ClusterMessage.Goodbye;
@@ -103,8 +104,26 @@ public final class DrainProtocol {
 
     /** Begins the drain without a goodbye. From now on, this node keeps sending requests to peers that drain too. */
     public void prepare() {
-        context.lifecycle().enter(NodePhase.DRAINING);
+        boolean hasBegun = context.lifecycle().enter(NodePhase.DRAINING);
         awaitingRelease.forEach((peer, incarnation) -> connections.markDraining(peer, incarnation, false));
+        if (hasBegun
+                && !context.options().get(NodeOptions.PERSISTENT)
+                && !context.options().get(NodeOptions.EPHEMERAL)) {
+            retry(0, this::announceClose);
+        }
+    }
+
+    /**
+     * The goodbye can take seconds, and this node's replicas end with it. A successor that was admitted meanwhile would be ready before
+     * they are rebuilt, and the platform would stop the next instance. The announcement is repeated for nodes that connect later.
+     */
+    private void announceClose(long delayNanos) {
+        if (sentGoodbyes.isEmpty() && !context.hasEnded()) {
+            connections
+                    .nodes()
+                    .forEach(peer -> outbox.send(peer, context.epoch(), new ClusterMessage.EpochBeacon(true)));
+            retry(delayNanos, this::announceClose);
+        }
     }
 
     /** Peers pass over a node from its goodbye on, so it must have completed its updates by then. */
@@ -176,6 +195,8 @@ public final class DrainProtocol {
     void onMessage(NodeId from, long incarnation, ClusterMessage message) {
         if (message instanceof GoodbyeAck) {
             releasedBy.put(from, incarnation);
+        } else if (message instanceof ClusterMessage.EpochBeacon && connections.isConnected(from, incarnation)) {
+            connections.markClosing(from, incarnation);
         } else if (message instanceof Goodbye && connections.isConnected(from, incarnation)) {
             if (!connections.isDraining(from, incarnation)) {
                 if (context.state().flatMap(state -> state.member(from)).isPresent()) {

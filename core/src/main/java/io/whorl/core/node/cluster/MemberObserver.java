@@ -132,9 +132,7 @@ final class MemberObserver {
     private boolean isClosingInMemory(NodeId member) {
         return member.equals(context.id())
                 ? !membership.isPersistent() && context.lifecycle().phase().isDraining()
-                : connections.hasSentGoodbye(member)
-                        && membership.isConnected(member)
-                        && mediumOf(member) == Medium.MEMORY;
+                : connections.isClosing(member) && mediumOf(member) == Medium.MEMORY;
     }
 
     private Presence presenceOf(NodeId member) {

@@ -123,7 +123,9 @@ public final class MembershipHost implements MembershipContext {
             failureDetector.onMessage(from, incarnation, typed);
         } else if (message instanceof RetirementMessage typed) {
             retirement.onMessage(from, typed);
-        } else if (message instanceof ClusterMessage.Goodbye || message instanceof ClusterMessage.GoodbyeAck) {
+        } else if (message instanceof ClusterMessage.Goodbye
+                || message instanceof ClusterMessage.GoodbyeAck
+                || (message instanceof ClusterMessage.EpochBeacon beacon && beacon.closing())) {
             cluster.drainProtocol().onMessage(from, incarnation, message);
         } else if (message instanceof DataMessage typed) {
             cluster.dataReports().onMessage(from, typed);

@@ -21,6 +21,9 @@ public final class ConnectionTable {
     /** The incarnation of each node that most recently sent a goodbye. */
     private final Map<NodeId, DrainingPeer> draining = new ConcurrentSkipListMap<>();
 
+    /** The incarnation of each node that most recently announced its close, ahead of its goodbye. */
+    private final Map<NodeId, Long> closing = new ConcurrentSkipListMap<>();
+
     /** When the last message of each node arrived. */
     private final Map<NodeId, AtomicLong> lastMessageAt = new ConcurrentSkipListMap<>();
 
@@ -103,6 +106,16 @@ public final class ConnectionTable {
      */
     public void markDraining(NodeId node, long incarnation, boolean avoided) {
         draining.put(node, new DrainingPeer(incarnation, avoided));
+    }
+
+    public void markClosing(NodeId node, long incarnation) {
+        closing.put(node, incarnation);
+    }
+
+    /** Returns true if the node is connected, and has announced its close or sent its goodbye. */
+    public boolean isClosing(NodeId node) {
+        Long incarnation = incarnations.get(node);
+        return incarnation != null && (incarnation.equals(closing.get(node)) || hasSentGoodbye(node));
     }
 
     /** Returns true if that incarnation has announced that it is draining. */
@@ -192,6 +205,7 @@ public final class ConnectionTable {
 
     /** Drops what is known about a node that is neither a member nor connected. */
     public void forget(NodeId node) {
-        List.of(handshakes, draining, lastMessageAt, clocks, connectedAt).forEach(byNode -> byNode.remove(node));
+        List.of(handshakes, draining, closing, lastMessageAt, clocks, connectedAt)
+                .forEach(byNode -> byNode.remove(node));
     }
 }
