@@ -3,17 +3,29 @@ package io.whorl.core.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.ShardContext;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.TransferMessage;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.node.shard.ReplicaSnapshot;
+import io.whorl.core.replica.Replica;
+import io.whorl.core.replica.StreamPages;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.testing.TestStorage;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
 import io.whorl.core.testing.WorldNode;
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.ByteKey;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.RetiredIncarnations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -240,5 +252,35 @@ class PartitionCopiesTest {
             assertThat(target.storage.get(Space.META, ReplicaKeys.retirementHistory(replica.replica())))
                     .isNotNull();
         }
+    }
+
+    @Test
+    void a_source_does_not_copy_a_replica_that_it_is_still_receiving() {
+        start(BucketOptions.defaults());
+        ShardContext shard = source.node.shards().all().get(0).context;
+        Replica replica =
+                shard.replica(new ReplicaId(buckets.get(0).number(), 0)).orElseThrow();
+        TransferMessage.Pull pull = new TransferMessage.Pull(
+                1,
+                replica.id(),
+                replica.fingerprint(),
+                DotSet.empty(),
+                DotSet.empty(),
+                PartitionCopies.MAX_BYTES,
+                true,
+                List.of(replica.id().bucket()));
+        assertThat(PartitionCopies.read(shard, pull)).hasSize(1);
+
+        Replica peer = Replica.create(
+                replica.id(),
+                replica.bucket(),
+                new TestStorage(),
+                new Actor(9, 0, ActorRole.REPLICA),
+                RetiredIncarnations.none(),
+                PlantedBugs.NONE);
+        peer.write(new byte[1], Mutation.put(new byte[1], 0), 1);
+        replica.repair().receiveStreamed(new NodeId(9), peer.seen(), StreamPages.next(peer, replica, null, 1));
+
+        assertThat(PartitionCopies.read(shard, pull)).isEmpty();
     }
 }

@@ -19,7 +19,7 @@ public final class StreamPages {
         return next(source, receiver, after, maxBytes, source.seen());
     }
 
-    static StreamedRange next(Replica source, Replica receiver, byte[] after, int maxBytes, DotSet replicated) {
+    public static StreamedRange next(Replica source, Replica receiver, byte[] after, int maxBytes, DotSet replicated) {
         RecordPage page = source.repair().page(after, maxBytes);
         List<KeyedRecord> entries = page.entries().stream()
                 .map(entry -> new KeyedRecord(entry.key(), entry.record(), DotSet.empty()))

@@ -7,8 +7,11 @@ import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.ring.Layout;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +47,26 @@ class MoveLimitTest {
         members = 2;
 
         assertThat(mostMovesAtOnce(config -> config)).isEqualTo(DEFAULT);
+    }
+
+    @Test
+    void aborted_moves_keep_the_default() {
+        WorldNode member = world.cluster(4).get(0);
+        member.bucket("b", BucketOptions.defaults());
+        ClusterState leaving = member.node
+                .state()
+                .orElseThrow()
+                .after(new ClusterChange.Leave(joiner.id()))
+                .state();
+        Layout moving = leaving.after(new ClusterChange.BeginMoves(member.id(), 1))
+                .state()
+                .layout();
+        assertThat(moving.moves()).isNotEmpty();
+        MoveLimit limit = new MoveLimit(Config.DEFAULTS);
+
+        List.of(leaving.layout(), moving, leaving.layout()).forEach(layout -> limit.onLayout(layout, 0));
+
+        assertThat(limit.get()).isEqualTo(DEFAULT);
     }
 
     private int mostMovesAtOnce(UnaryOperator<Config> options) {

@@ -7,22 +7,30 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.handoff.HintBudget;
 import io.whorl.core.handoff.HintOptions;
 import io.whorl.core.handoff.HintStore;
+import io.whorl.core.message.Delivery;
+import io.whorl.core.message.Envelope;
+import io.whorl.core.message.Message;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.message.value.Mutation;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Meters;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.replica.ReplicaRegistry;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.RetirementState;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests actor retirement on a lane whose disk is full. */
+/** Tests actor retirement on one lane. */
 class LaneRetirementTest {
     private static final long INCARNATION = 1;
     private static final RetirementState FROZEN = new RetirementState(
@@ -69,5 +77,26 @@ class LaneRetirementTest {
         storage.full = false;
         assertThat(lane.retryUnfinished(true)).isFalse();
         assertThat(replica.seen().retiredThrough()).isEqualTo(7);
+    }
+
+    @Test
+    void a_copy_from_before_a_freeze_brings_no_new_dot_of_a_frozen_actor() {
+        lane.adopt(FROZEN);
+
+        assertThat(lane.admit(copyWithDotsUpTo(1)).message()).isInstanceOf(TransferMessage.PullResponse.class);
+        assertThat(lane.admit(copyWithDotsUpTo(2)).message())
+                .isInstanceOfSatisfying(
+                        ReplicaMessage.RequestRejected.class,
+                        rejection -> assertThat(rejection.reason()).isEqualTo(RejectionReason.FROZEN));
+    }
+
+    private Delivery copyWithDotsUpTo(long counter) {
+        DotSet seen = DotSet.range(new Actor(INCARNATION, 0, ActorRole.REPLICA), 1, counter);
+        DotSet none = DotSet.empty();
+        TransferMessage.StreamResponse copy = new TransferMessage.StreamResponse(
+                1, replica.id(), seen, List.of(), null, none, false, TransferMessage.ChangeHistory.OMITTED);
+        Message response = new TransferMessage.PullResponse(
+                1, new ReplicaId(2, 0), none, none, List.of(), false, false, false, List.of(copy));
+        return new Delivery(new Delivery.DeliverySource(new NodeId(2), 2, 0), new Envelope(0, 1, response));
     }
 }

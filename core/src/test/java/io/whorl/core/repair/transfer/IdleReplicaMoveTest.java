@@ -135,4 +135,36 @@ class IdleReplicaMoveTest {
 
         assertThat(world.count(MoveMessage.SeenSetsRequest.class)).isBetween(5L, 15L);
     }
+
+    @Test
+    void a_former_replica_is_erased_after_a_restart() {
+        owner.put(buckets.get(2), "k", "v");
+        world.run(3_000);
+        leave();
+        world.until(this::hasMoved);
+        owner.kill();
+        assertThat(owner.storage.entries(Space.RECORDS)).isNotEmpty();
+
+        owner.start();
+        awaitLeft();
+
+        assertThat(owner.storage.entries(Space.RECORDS)).isEmpty();
+        assertThat(successor.values(buckets.get(2), "k", 1)).containsExactly("v");
+    }
+
+    @Test
+    void a_dropped_bucket_takes_its_own_records_and_registers_with_it() {
+        BucketDefinition registers = owner.bucket(
+                "r", BucketOptions.builder().linearizable().replicas(1).build());
+        buckets.forEach(bucket -> owner.put(bucket, "k", "v"));
+        byte[] register = ReplicaKeys.register(new ReplicaId(registers.number(), 0), new byte[1]);
+        owner.storage.apply(new WriteBatch().put(Space.META, register, new byte[1]));
+
+        owner.change(new ClusterChange.DropBucket(registers.number()));
+        owner.change(new ClusterChange.DropBucket(buckets.get(1).number()));
+        world.run(1_000);
+
+        assertThat(owner.storage.get(Space.META, register)).isNull();
+        assertThat(owner.storage.entries(Space.RECORDS)).hasSize(buckets.size() - 1);
+    }
 }

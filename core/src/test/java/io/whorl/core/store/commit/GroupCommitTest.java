@@ -16,6 +16,7 @@ import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.RetirementHistory;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
@@ -31,6 +32,8 @@ import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests steps that are committed together: when their changes become visible, and what happens if they cannot be
@@ -273,6 +276,30 @@ class GroupCommitTest {
             }
             assertThat(together.batches()).isLessThan(alone.batches());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_retirement_of_a_copy_counts_only_if_the_copy_is_stored(boolean isStored) {
+        RetiredIncarnations retired = RetiredIncarnations.none().with(3, List.of(1L));
+        replica.maintenance().updateRetiredActors(retired);
+        storage.full = !isStored;
+        commits.execute(step(
+                "copy",
+                () -> replica.repair()
+                        .receiveCopy(DotSet.ofRetired(3, retired), List.of(), RetirementHistory.NONE.encode())));
+        run();
+        storage.full = false;
+        put(replica, "k", "1");
+        run();
+
+        // A report stores the mark that the replica has in memory.
+        assertThat(replica.maintenance().retirementReport(5, incarnation -> false))
+                .isPresent();
+
+        Replica restarted = Replica.open(
+                replica.id(), BUCKET, storage, new Actor(8, 0, ActorRole.REPLICA), retired, PlantedBugs.NONE);
+        assertThat(restarted.seen().retiredThrough()).isEqualTo(isStored ? 3 : 0);
     }
 
     private void put(Replica target, String key, String value) {
