@@ -86,4 +86,16 @@ public record Move(
         return outgoing.filter(node::equals).isPresent()
                 || incoming.filter(node::equals).isPresent();
     }
+
+    /**
+     * Returns the node that this move cannot end without. While that node is down, the slots accept no write, or one
+     * acknowledgement fewer. Empty if the move cannot be aborted, so that it has to be finished or the node removed.
+     */
+    public Optional<NodeId> awaited() {
+        return switch (phase) {
+            case COPYING, ADDING -> incoming;
+            case REMOVING -> outgoing;
+            case EXCLUDED, REMOVING_LOST -> Optional.empty();
+        };
+    }
 }

@@ -93,7 +93,7 @@ public final class RegisterSlots {
         }
         Optional<MovePhase> phase = state.layout()
                 .move(partition)
-                .filter(move -> state.affectedBuckets(move).contains(bucket))
+                .filter(move -> state.isAffected(bucket, move))
                 .map(Move::phase);
         if (phase.equals(Optional.of(MovePhase.REMOVING_LOST))) {
             slots.add(new RegisterSlot(SlotStatus.ABANDONED, List.of()));

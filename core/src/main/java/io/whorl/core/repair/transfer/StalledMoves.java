@@ -14,7 +14,6 @@ import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.ZoneSlots;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -74,20 +73,8 @@ final class StalledMoves {
 
     private boolean mayWatch(Move move) {
         return lanePartitions.test(move.partition())
-                && awaited(move).filter(node -> !node.equals(shard.self())).isPresent()
+                && move.awaited().filter(node -> !node.equals(shard.self())).isPresent()
                 && watchers(move).contains(shard.self());
-    }
-
-    /**
-     * Returns the node that a move cannot end without. While that node is down, the slots accept no write, or one
-     * acknowledgement fewer. Empty if the move cannot be aborted, so that it has to be finished or the node removed.
-     */
-    private static Optional<NodeId> awaited(Move move) {
-        return switch (move.phase()) {
-            case COPYING, ADDING -> move.incoming();
-            case REMOVING -> move.outgoing();
-            case EXCLUDED, REMOVING_LOST -> Optional.empty();
-        };
     }
 
     /** Returns the nodes that can abort a stalled move. The first reachable one does so. */
@@ -112,7 +99,7 @@ final class StalledMoves {
             if (!mayWatch(move)) {
                 continue;
             }
-            NodeId awaited = awaited(move).orElseThrow();
+            NodeId awaited = move.awaited().orElseThrow();
             NodeOutage outage = outages.get(move.partition());
             if (shard.isReachable(awaited) && !shard.isSilent(awaited)) {
                 outages.remove(move.partition());

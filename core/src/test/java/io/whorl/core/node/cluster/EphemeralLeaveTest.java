@@ -53,6 +53,24 @@ class EphemeralLeaveTest {
         assertThat(logSince(before)).singleElement().asString().contains("was removed, because it has closed before");
     }
 
+    /** With two members, the joiner's slots are added. With three, they are taken over. */
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void a_joiner_that_gives_up_first_aborts_the_moves_in_which_writes_need_it(int members) {
+        start(members);
+        stallMoves();
+        WorldNode joiner = world.node(members).contacts(nodes.get(0));
+        joiner.options = config -> config.with(NodeOptions.EPHEMERAL, true);
+        joiner.start();
+        world.until(() -> !state().layout().moves().isEmpty());
+
+        joiner.node.handOver(SECOND, MAX_STALL, failure -> outcomes.put(joiner, failure));
+        world.until(() -> outcomes.containsKey(joiner));
+
+        assertThat(outcomes.get(joiner)).isEmpty();
+        assertThat(state().layout().moves()).noneMatch(move -> move.involves(joiner.id()));
+    }
+
     @Test
     void nodes_that_close_together_outlast_their_timeouts_and_a_slow_wave() {
         start(5);
