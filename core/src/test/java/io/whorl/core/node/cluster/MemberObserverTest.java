@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.DataMessage;
+import io.whorl.core.message.MoveMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.MemberFacts;
 import io.whorl.core.ring.state.MemberFacts.Medium;
 import io.whorl.core.ring.state.MemberFacts.Presence;
+import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.util.List;
@@ -144,6 +146,24 @@ class MemberObserverTest {
         world.run(90_000);
 
         assertThat(state().removed()).isEmpty();
+    }
+
+    @Test
+    void a_member_is_a_newcomer_until_the_moves_have_ended() {
+        start(3, false);
+        self.bucket("b", BucketOptions.defaults());
+        world.loses = message -> message.is(MoveMessage.class);
+        WorldNode joiner = world.node(3).contacts(self);
+        joiner.start();
+        world.run(2_000);
+        world.cut(self, member);
+        assertThat(facts().observer().newcomers()).containsExactly(joiner.id());
+
+        world.heal();
+        world.loses = message -> false;
+        world.until(() -> RebalanceProgress.isStable(state()));
+        world.cut(self, member);
+        assertThat(facts().observer().newcomers()).isEmpty();
     }
 
     private void start(int size, boolean areEphemeral) {

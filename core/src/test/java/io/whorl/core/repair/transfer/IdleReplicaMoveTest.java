@@ -3,6 +3,7 @@ package io.whorl.core.repair.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.IndexField;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.RepairMessage;
@@ -137,15 +138,20 @@ class IdleReplicaMoveTest {
     }
 
     @Test
-    void a_former_replica_is_erased_after_a_restart() {
+    void a_former_replica_is_loaded_after_a_restart_and_erased_only_then() {
         owner.put(buckets.get(2), "k", "v");
         world.run(3_000);
         leave();
-        world.until(this::hasMoved);
+        world.until(() ->
+                !owner.node.state().orElseThrow().layout().formerReplicas().isEmpty());
         owner.kill();
         assertThat(owner.storage.entries(Space.RECORDS)).isNotEmpty();
 
+        world.isolate(owner);
         owner.start();
+        world.run(1_000);
+        assertThat(owner.replicas()).anyMatch(replica -> !replica.records().isEmpty());
+        world.heal();
         awaitLeft();
 
         assertThat(owner.storage.entries(Space.RECORDS)).isEmpty();
@@ -166,5 +172,20 @@ class IdleReplicaMoveTest {
 
         assertThat(owner.storage.get(Space.META, register)).isNull();
         assertThat(owner.storage.entries(Space.RECORDS)).hasSize(buckets.size() - 1);
+    }
+
+    @Test
+    void the_entries_of_an_index_are_erased_with_their_replica() {
+        BucketDefinition bucket = buckets.get(2);
+        world.until(owner.change(new ClusterChange.CreateIndex(bucket.number(), IndexField.number("")))::isDone);
+        owner.put(bucket, "k", "v");
+        world.run(3_000);
+        ReplicaId replica = new ReplicaId(bucket.number(), 0);
+        assertThat(ReplicaKeys.markedIndexes(owner.storage, replica)).isNotEmpty();
+
+        leave();
+        awaitLeft();
+
+        assertThat(ReplicaKeys.markedIndexes(owner.storage, replica)).isEmpty();
     }
 }
