@@ -141,6 +141,10 @@ final class RepairTestCluster {
         final List<RepairTestNode> linked = new ArrayList<>();
         int inFlight;
         int rateDivisor = 1;
+
+        /** What this node adds to the epoch of its responses to summaries, as if it were ahead or behind. */
+        long epochOffset;
+
         Optional<PlantedBug> bug = Optional.empty();
         long incarnation;
 
@@ -250,7 +254,7 @@ final class RepairTestCluster {
             if (message instanceof RepairMessage.Summary m) {
                 repair.onSummary(from.id, fromRun, state.epoch(), m);
             } else if (message instanceof RepairMessage.SummaryResponse m) {
-                repair.onResponse(from.id, state.epoch(), m);
+                repair.onResponse(from.id, state.epoch() + from.epochOffset, m);
             } else if (message instanceof RepairMessage.PushResponse m) {
                 repair.onResponse(from.id, m);
             } else if (message instanceof RepairMessage.Push m) {

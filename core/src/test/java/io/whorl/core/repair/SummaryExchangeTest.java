@@ -17,10 +17,13 @@ import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.DotSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the summaries that two nodes exchange: they contain only changes, and none is sent if nothing has changed. */
 class SummaryExchangeTest {
@@ -172,6 +175,52 @@ class SummaryExchangeTest {
         int before = cluster.sent.size();
         cluster.run(50);
         assertThat(since(before)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_slot_change_leaves_the_other_partitions_of_its_section_at_rest(boolean isPeerBehind) {
+        start();
+        a.put(7, "k", "v");
+        a.put(7 + RepairMessage.SECTIONS, "k", "v");
+        cluster.run(10);
+        b.epochOffset = isPeerBehind ? -cluster.state.epoch() : 0;
+
+        changeSlots(a, b, 7, false);
+        a.repair.onSlotsChanged(Set.of(b.id));
+        cluster.run(0.1);
+
+        assertThat(a.repair.activeReplicas())
+                .contains(a.replica(7))
+                .doesNotContain(a.replica(7 + RepairMessage.SECTIONS));
+        b.epochOffset = 0;
+        cluster.run(10);
+        assertThat(a.repair.activeReplicas()).doesNotContain(a.replica(7));
+    }
+
+    /** A summary says that everything is durable only if no replica of its section has unsynced writes. */
+    @Test
+    void a_peer_that_has_reset_its_state_learns_the_durable_dots_again_in_a_busy_section() {
+        start();
+        a.put(7, "k", "v");
+        cluster.run(10);
+        a.storage.holdsSyncs = true;
+        a.put(7 + RepairMessage.SECTIONS, "k", "v");
+        cluster.run(10);
+
+        changeSlots(b, a, 7, true);
+        changeSlots(a, b, 7, false);
+        cluster.run(10);
+
+        assertThat(b.repair.exchanges(b.replica(7).id()))
+                .singleElement()
+                .matches(exchange -> exchange.marks().peerDurable().size() == 1);
+    }
+
+    private static void changeSlots(RepairTestNode node, RepairTestNode peer, int partition, boolean resetsPeer) {
+        Set<NodeId> peers = Set.of(peer.id);
+        node.repair.setPeers(
+                node.replica(partition).id(), new ReplicaPeers(peers, peers, peers, resetsPeer ? peers : Set.of()));
     }
 
     @Test

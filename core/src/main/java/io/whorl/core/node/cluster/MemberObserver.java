@@ -97,7 +97,10 @@ final class MemberObserver {
                 .ifPresent(known -> newer.memberIds().stream()
                         .filter(member -> known.member(member).isEmpty())
                         .forEach(newcomers::add));
-        newcomers.retainAll(newer.layout().hasMovesLeft() ? newer.unremovedIds() : List.of());
+        // A new member is ready only when the old owners have dropped their replicas too.
+        boolean isMoving = newer.layout().hasMovesLeft()
+                || !newer.layout().formerReplicas().isEmpty();
+        newcomers.retainAll(isMoving ? newer.unremovedIds() : List.of());
     }
 
     /** Updates which members are dead, and since when each has been absent. */

@@ -166,6 +166,19 @@ class MemberObserverTest {
         assertThat(facts().observer().newcomers()).isEmpty();
     }
 
+    @Test
+    void a_member_stays_a_newcomer_until_the_former_replicas_are_dropped() {
+        start(3, false);
+        self.bucket("b", BucketOptions.defaults());
+        world.node(3).contacts(self).start();
+
+        world.until(() -> state().members().size() == 4 && !state().layout().hasMovesLeft());
+
+        world.cut(self, member);
+        assertThat(state().layout().formerReplicas()).isNotEmpty();
+        assertThat(facts().observer().newcomers()).containsExactly(world.node(3).id());
+    }
+
     private void start(int size, boolean areEphemeral) {
         for (int i = 0; i < size; i++) {
             world.node(i).options = config -> config.with(NodeOptions.EPHEMERAL, areEphemeral);
