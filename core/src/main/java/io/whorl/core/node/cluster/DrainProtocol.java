@@ -107,15 +107,16 @@ public final class DrainProtocol {
         boolean hasBegun = context.lifecycle().enter(NodePhase.DRAINING);
         awaitingRelease.forEach((peer, incarnation) -> connections.markDraining(peer, incarnation, false));
         if (hasBegun
-                && !context.options().get(NodeOptions.PERSISTENT)
-                && !context.options().get(NodeOptions.EPHEMERAL)) {
+                && (!context.options().get(NodeOptions.PERSISTENT)
+                        || context.options().get(NodeOptions.EPHEMERAL))) {
             retry(0, this::announceClose);
         }
     }
 
     /**
-     * The goodbye can take seconds, and this node's replicas end with it. A successor that was admitted meanwhile would be ready before
-     * they are rebuilt, and the platform would stop the next instance. The announcement is repeated for nodes that connect later.
+     * The goodbye can take seconds, and this node's replicas end with it. Meanwhile, no removal of another member may rely
+     * on them. Nor may a successor be admitted that would be ready before they are rebuilt.
+     * The announcement is repeated for nodes that connect later.
      */
     private void announceClose(long delayNanos) {
         if (sentGoodbyes.isEmpty() && !context.hasEnded()) {

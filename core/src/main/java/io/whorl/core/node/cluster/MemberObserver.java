@@ -66,7 +66,7 @@ final class MemberObserver {
         long now = membership.now();
         MemberFacts.Observer self = new MemberFacts.Observer(
                 members()
-                        .filter(other -> membership.isResponsive(other) && !connections.hasSentGoodbye(other))
+                        .filter(other -> membership.isResponsive(other) && !connections.isClosing(other))
                         .toList(),
                 List.copyOf(newcomers),
                 membership.isEphemeral(),

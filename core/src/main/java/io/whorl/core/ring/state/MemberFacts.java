@@ -70,7 +70,7 @@ public record MemberFacts(
     /**
      * The node that decides.
      *
-     * @param responsive the members that respond to it and have not sent their goodbye, including itself
+     * @param responsive the members that respond to it and have not announced their end, including itself
      * @param newcomers the members that have joined since the moves and their cleanup last came to an end, and are therefore not ready
      * @param isEphemeral true if the node is ephemeral
      * @param hasHints true if the node stores writes for other members

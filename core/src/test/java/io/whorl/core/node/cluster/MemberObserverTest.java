@@ -179,6 +179,19 @@ class MemberObserverTest {
         assertThat(facts().observer().newcomers()).containsExactly(world.node(3).id());
     }
 
+    /** The member has decided to end, and may have relied on the one that is now missing. */
+    @Test
+    void no_removal_relies_on_an_ephemeral_member_that_only_waits_for_its_last_calls() {
+        start(5, true);
+        WorldNode ending = nodes.get(1);
+
+        ending.node.prepareDrain();
+        world.run(10);
+
+        world.cut(self, member);
+        assertThat(facts().observer().responsive()).contains(nodes.get(2).id()).doesNotContain(ending.id());
+    }
+
     private void start(int size, boolean areEphemeral) {
         for (int i = 0; i < size; i++) {
             world.node(i).options = config -> config.with(NodeOptions.EPHEMERAL, areEphemeral);
