@@ -37,6 +37,10 @@ final class MemberObserver {
     private final DowntimeTracker deaths;
 
     private final Map<NodeId, Long> absentSince = new TreeMap<>();
+
+    /** For each absent member that may still run, the id of the report that leaving members were asked for when it went missing. */
+    private final Map<NodeId, Long> confirmations = new TreeMap<>();
+
     private final Set<NodeId> newcomers = new TreeSet<>();
 
     /** The ephemeral members as they are stored, for those that do not connect after a restart of this node. */
@@ -67,6 +71,7 @@ final class MemberObserver {
         MemberFacts.Observer self = new MemberFacts.Observer(
                 members()
                         .filter(other -> membership.isResponsive(other) && !connections.isClosing(other))
+                        .filter(other -> !isUnconfirmedLeaver(other, member))
                         .toList(),
                 List.copyOf(newcomers),
                 membership.isEphemeral(),
@@ -114,6 +119,32 @@ final class MemberObserver {
                 .toList();
         absentSince.keySet().retainAll(absent);
         absent.forEach(member -> absentSince.putIfAbsent(member, membership.now()));
+        confirmLeavers(
+                absent.stream().filter(member -> !connections.hasClosed(member)).toList());
+    }
+
+    private void confirmLeavers(List<NodeId> absent) {
+        confirmations.keySet().retainAll(absent);
+        for (NodeId member : absent) {
+            long requestId = confirmations.computeIfAbsent(
+                    member, first -> cluster.dataReports().nextRequestId());
+            members()
+                    .filter(other -> membership.isConnected(other) && isUnconfirmedLeaver(other, member))
+                    .forEach(leaver -> cluster.dataReports().requestReport(leaver, requestId));
+        }
+    }
+
+    /**
+     * A leaving member may have decided to end before it noticed the absence, relying on the absent member. Its goodbye may be delayed,
+     * but precedes its response to a later request.
+     */
+    private boolean isUnconfirmedLeaver(NodeId other, NodeId absent) {
+        return confirmations.containsKey(absent)
+                && connections.isEphemeral(other)
+                && context.newestState().has(other, Member.MembershipStatus.LEAVING)
+                && cluster.dataReports()
+                        .response(other, confirmations.get(absent))
+                        .isEmpty();
     }
 
     void rememberEphemeralMembers(ClusterState state) {

@@ -192,6 +192,23 @@ class MemberObserverTest {
         assertThat(facts().observer().responsive()).contains(nodes.get(2).id()).doesNotContain(ending.id());
     }
 
+    @Test
+    void a_removal_relies_on_a_leaving_member_only_after_a_round_trip() {
+        start(5, true);
+        self.bucket("b", BucketOptions.builder().replicas(5).writeQuorum(2).build());
+        world.loses = message -> message.is(MoveMessage.class) || message.is(DataMessage.class);
+        nodes.get(3).node.beginHandover();
+        world.run(1_000);
+
+        member.kill();
+        world.run(30_000);
+        assertThat(state().unremovedIds()).contains(member.id());
+
+        world.loses = message -> message.is(MoveMessage.class);
+        world.run(2_000);
+        assertThat(state().unremovedIds()).doesNotContain(member.id());
+    }
+
     private void start(int size, boolean areEphemeral) {
         for (int i = 0; i < size; i++) {
             world.node(i).options = config -> config.with(NodeOptions.EPHEMERAL, areEphemeral);
