@@ -1,6 +1,7 @@
 package io.whorl.core.ring.state;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.Quorums;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
@@ -87,6 +88,36 @@ public final class LastCopyCheck {
      */
     public Optional<Objection> strictObjection() {
         return objection(Safeguard.WRITES).or(() -> find(this::needsOfPair, true));
+    }
+
+    /**
+     * Objects if the member and other missing ones are enough for a sloppy quorum. They may be cut off together, and acknowledge
+     * writes as each other's fallback nodes although they share no partition.
+     *
+     * @param missing the members that may be serving callers out of reach, including this one
+     */
+    Optional<Objection> objectionOfSloppyQuorum(List<NodeId> missing) {
+        if (missing.size() < 2) {
+            return Optional.empty();
+        }
+        for (List<BucketDefinition> group : BucketGroups.of(state)) {
+            Optional<BucketDefinition> sloppy = group.stream()
+                    .filter(bucket -> bucket.options().quorums() == Quorums.SLOPPY && needsWriteQuorum(bucket))
+                    .findFirst();
+            for (int partition = 0;
+                    sloppy.isPresent() && partition < state.ring().partitions();
+                    partition++) {
+                ReplicaSlots slots = state.slots(sloppy.get(), partition);
+                List<NodeId> quorum = new ArrayList<>(slots.writers());
+                quorum.addAll(state.fallbacks(sloppy.get(), partition));
+                quorum.retainAll(missing);
+                if (quorum.size() >= Math.max(2, slots.writeQuorum()) && quorum.remove(member)) {
+                    return Optional.of(
+                            new Objection(onlyCopyOfWrites(sloppy.get()) + " while " + obstacle(quorum), false));
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     private Optional<Objection> find(

@@ -6,6 +6,7 @@ import io.whorl.core.ring.state.LastCopyCheck.Objection;
 import io.whorl.core.ring.state.MemberFacts.Medium;
 import io.whorl.core.ring.state.MemberFacts.Occasion;
 import io.whorl.core.ring.state.MemberFacts.Presence;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -100,15 +101,16 @@ public final class RemovalRule {
                     : overdue("has ended while it was leaving", Safeguard.KEYS);
         }
         if (isLeaving && facts.presence() == Presence.UNREACHABLE) {
-            return dueStrictly("has disappeared while it was leaving");
+            return unlessCutOffWithOthers(dueStrictly("has disappeared while it was leaving"));
         }
         if (isOverdue) {
             String reason = "is ephemeral and has been gone for a minute";
             // Like one of two members, one of the last two that stay is given up only for a successor.
-            return leavesOneMember(state, facts.member()) ? dueStrictly(reason) : overdue(reason, Safeguard.WRITES);
+            return unlessCutOffWithOthers(
+                    leavesOneMember(state, facts.member()) ? dueStrictly(reason) : overdue(reason, Safeguard.WRITES));
         }
         return facts.presence() == Presence.DEAD && !RebalanceProgress.isStable(state)
-                ? dueStrictly("is ephemeral, and is dead while slots move")
+                ? unlessCutOffWithOthers(dueStrictly("is ephemeral, and is dead while slots move"))
                 : WAIT;
     }
 
@@ -128,8 +130,23 @@ public final class RemovalRule {
         }
         // Only a voter has these occasions, so it has checked the writes itself. Its second check cannot see a waiting
         // successor.
-        return new RemovalVerdict(
-                true, "is ephemeral and gone, and has a successor", Safeguard.KEYS, copies.objection(Safeguard.WRITES));
+        return unlessCutOffWithOthers(new RemovalVerdict(
+                true,
+                "is ephemeral and gone, and has a successor",
+                Safeguard.KEYS,
+                copies.objection(Safeguard.WRITES)));
+    }
+
+    /** New members that are not ready have no callers yet. A bad version may crash on several of them at once, so they do not count. */
+    private RemovalVerdict unlessCutOffWithOthers(RemovalVerdict verdict) {
+        if (!verdict.isPermitted() || facts.presence() == Presence.CLOSED) {
+            return verdict;
+        }
+        List<NodeId> missing = state.unremovedIds().stream()
+                .filter(node -> node.equals(facts.member()) || !remains(node))
+                .filter(node -> !facts.observer().newcomers().contains(node))
+                .toList();
+        return new RemovalVerdict(true, verdict.reason(), verdict.safeguard(), copies.objectionOfSloppyQuorum(missing));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.DataMessage;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.MemberFacts;
 import io.whorl.core.ring.state.MemberFacts.Medium;
@@ -15,6 +16,8 @@ import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -207,6 +210,31 @@ class MemberObserverTest {
         world.loses = message -> message.is(MoveMessage.class);
         world.run(2_000);
         assertThat(state().unremovedIds()).doesNotContain(member.id());
+    }
+
+    @Test
+    void two_members_that_are_cut_off_together_stay_although_they_share_no_partition() {
+        for (int i = 0; i < 6; i++) {
+            world.node(i).options =
+                    config -> config.with(NodeOptions.EPHEMERAL, true).with(NodeOptions.PARTITIONS, 1);
+        }
+        nodes = world.cluster(6);
+        self = nodes.get(0);
+        BucketDefinition bucket = self.bucket("b", BucketOptions.defaults());
+        world.run(1_000);
+        List<NodeId> replicaAndFallback = state().ring().preferenceList(0).subList(2, 4);
+        Map<Boolean, List<WorldNode>> isCutOff =
+                nodes.stream().collect(Collectors.partitioningBy(node -> replicaAndFallback.contains(node.id())));
+        isCutOff.get(true).forEach(one -> isCutOff.get(false).forEach(other -> world.cut(one, other)));
+        self = isCutOff.get(false).get(0);
+        assertThat(isCutOff.get(true).get(0).put(bucket, "k", "v").failure).isNull();
+
+        world.run(100_000);
+        world.heal();
+        world.run(10_000);
+
+        assertThat(state().unremovedIds()).hasSize(6);
+        assertThat(self.values(bucket, "k", 3)).containsExactly("v");
     }
 
     private void start(int size, boolean areEphemeral) {
