@@ -12,6 +12,7 @@ import io.whorl.core.node.runtime.NodePhase;
 import io.whorl.core.node.runtime.Outbox;
 import io.whorl.core.node.shard.Shard;
 import io.whorl.core.node.shard.ShardGroup;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -185,12 +186,22 @@ public final class DrainProtocol {
         boolean skipsSuspects = context.now() - firstGoodbyeAt >= SUSPECT_WAIT_NANOS;
         for (NodeId peer : connections.nodes()) {
             OptionalLong incarnation = connections.incarnation(peer);
-            boolean responds = connections.supportsGoodbye(peer) && !(skipsSuspects && liveness.isSuspect(peer));
+            boolean responds = connections.supportsGoodbye(peer)
+                    && !(skipsSuspects && liveness.isSuspect(peer) && !needsGoodbye(peer));
             if (responds && incarnation.isPresent() && !isReleasedBy(peer, incarnation.getAsLong())) {
                 return false;
             }
         }
         return true;
+    }
+
+    /** Without the goodbye of the member that should take its data, a leaving ephemeral node waits for minutes. */
+    private boolean needsGoodbye(NodeId peer) {
+        return connections.isEphemeral(peer)
+                && context.state()
+                        .filter(state -> state.has(peer, Member.MembershipStatus.LEAVING)
+                                && state.has(context.id(), Member.MembershipStatus.ACTIVE))
+                        .isPresent();
     }
 
     void onMessage(NodeId from, long incarnation, ClusterMessage message) {

@@ -72,6 +72,26 @@ class EphemeralLeaveTest {
     }
 
     @Test
+    void the_last_node_of_a_closing_cluster_gets_its_goodbye_to_leaving_members_that_it_suspects() {
+        start(3);
+        stallMoves();
+        close(1, 2);
+        world.run(2_000);
+        world.loses = message -> message.is(MoveMessage.class) || message.from() == nodes.get(0);
+        world.until(
+                () -> nodes.get(0).node.monitor().departures().unresponsive().size() == 2);
+        assertThat(outcomes).isEmpty();
+
+        close(0);
+        world.run(2_000);
+        stallMoves();
+        world.run(10_000);
+
+        assertThat(outcomes).hasSize(3);
+        assertThat(outcomes.values()).containsOnly(Optional.empty());
+    }
+
+    @Test
     void nodes_that_close_together_outlast_their_timeouts_and_a_slow_wave() {
         start(5);
         stallMoves();
