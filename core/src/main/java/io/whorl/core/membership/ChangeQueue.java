@@ -34,6 +34,7 @@ import java.util.Optional;
  */
 final class ChangeQueue implements PaxosParticipant.AgreementListener {
     private static final int MAX_QUEUED_CHANGES = 1_024;
+    private static final int MAX_REMEMBERED_FAILURES = 128;
     private static final int MAX_BACKOFF_FACTOR = 32;
     /** The timeout of an attempt grows by at most this factor after failed attempts. */
     private static final int MAX_TIMEOUT_FACTOR = 8;
@@ -51,6 +52,10 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
     private final long attemptTimeout;
     private final PaxosParticipant agreement;
     private final Map<ChangeRequestKey, QueuedChange> queue = new LinkedHashMap<>();
+
+    /** The latest requests of peers that have failed as not applied. A late duplicate must not apply one after all. */
+    private final Map<ChangeRequestKey, Failure> notApplied = new LinkedHashMap<>();
+
     private List<QueuedChange> inProposal = List.of();
     private ClusterState proposed;
     private int collisions;
@@ -115,6 +120,11 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
             return;
         }
         ChangeRequestKey key = new ChangeRequestKey(requester, request.request());
+        if (notApplied.containsKey(key)
+                && currentState.known().after(request.change()).verdict() != ClusterChange.ALREADY_APPLIED) {
+            callback.onFailed(notApplied.get(key));
+            return;
+        }
         QueuedChange entry = queue.get(key);
         if (entry == null) {
             if (queue.size() >= MAX_QUEUED_CHANGES) {
@@ -129,6 +139,14 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
         }
         entry.expiresAt = context.now() + REQUEST_LIFETIME_IN_ATTEMPTS * attemptTimeout;
         process();
+    }
+
+    /** Called when a peer is told that its request was not applied. */
+    void rememberNotApplied(NodeId requester, long requestId, Failure failure) {
+        notApplied.put(new ChangeRequestKey(requester, requestId), failure);
+        if (notApplied.size() > MAX_REMEMBERED_FAILURES) {
+            notApplied.remove(notApplied.keySet().iterator().next());
+        }
     }
 
     /** Removes a request whose caller has stopped waiting. The change may still be applied. */

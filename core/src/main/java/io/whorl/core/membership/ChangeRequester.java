@@ -112,6 +112,9 @@ public final class ChangeRequester {
 
             @Override
             public void onFailed(Failure failure) {
+                if (failure.outcome() == Outcome.NOT_APPLIED) {
+                    queue.rememberNotApplied(from, message.request(), failure);
+                }
                 context.send(from, new ChangeFailed(message.request(), failure));
             }
         });
@@ -188,8 +191,9 @@ public final class ChangeRequester {
             boolean isSelf = voter.equals(self);
             if (isSelf || context.send(voter, pending.request)) {
                 pending.currentVoter = voter;
-                if (!isSelf) {
-                    pending.awaitedVoters.add(voter);
+                if (!isSelf && !pending.awaitedVoters.add(voter)) {
+                    // A rejection answers only one of the two requests, and the voter may apply the other.
+                    pending.mayBeApplied = true;
                 }
                 if (pending.retryTimer != null) {
                     pending.retryTimer.cancel();
