@@ -105,7 +105,10 @@ final class RebuildMonitor {
                     node.id(),
                     slotsLeft);
         }
-        boolean stuck = now - progressAt >= STALL_TIMEOUT_NANOS && !node.areAllMembersReachable(state);
+        if (node.areAllMembersReachable(state)) {
+            progressAt = now; // A large slot takes long, and a moment's outage must not end the wait for it.
+        }
+        boolean stuck = now - progressAt >= STALL_TIMEOUT_NANOS;
         if (stuck || now - deadline >= 0) {
             LOG.warn(
                     "node {} is ready without its share of the data: {} slots are left to rebuild{}. Do not stop"

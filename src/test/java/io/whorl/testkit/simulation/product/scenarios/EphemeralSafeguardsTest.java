@@ -317,6 +317,34 @@ class EphemeralSafeguardsTest {
     }
 
     @Test
+    void a_short_outage_does_not_make_a_node_in_memory_ready_before_its_slow_rebuild_has_ended() {
+        VirtualTime.run(world -> {
+            start(
+                    world,
+                    3,
+                    config -> config.with(NodeOptions.EPHEMERAL, false)
+                            .with(NodeOptions.PERSISTENT, false)
+                            .with(HostOptions.START_TIMEOUT, Duration.ofMinutes(2)));
+            platform.terminate(platform.oldest(), Duration.ofMinutes(1));
+            platform.awaitTerminated();
+            cluster.network()
+                    .holdMessages((sender, message) ->
+                            message instanceof MoveMessage ? Duration.ofHours(1).toNanos() : 0);
+            SimulatedHost successor = platform.start();
+            world.sleep(Duration.ofSeconds(10));
+
+            SimulatedHost source = platform.oldest();
+            cluster.network().cut(List.of(source), List.of(successor));
+            cluster.network().cut(List.of(successor), List.of(source));
+            world.await(
+                    "the outage is noticed", () -> !successor.node().monitor().isReachable(source.id()));
+            world.sleep(Duration.ofSeconds(2));
+
+            assertThat(platform.isReady(successor)).isFalse();
+        });
+    }
+
+    @Test
     void a_failed_handover_is_the_reason_for_the_stop() {
         VirtualTime.run(world -> {
             start(world, 3, config -> config);
