@@ -101,8 +101,7 @@ final class Scrubber {
                     .upTo();
             progress.recordsDone = progress.upTo == null;
         }
-        // Continue in the same step. An empty replica becomes idle between two queries, which would restart its scrub
-        // each time.
+        // Continue in the same step, so that the first query of a small replica gets its final answer.
         if (progress.recordsDone) {
             progress.upTo = progress.replica.maintenance().scrubLog(progress.upTo, MAX_STEP_BYTES);
             progress.done = progress.upTo == null;
