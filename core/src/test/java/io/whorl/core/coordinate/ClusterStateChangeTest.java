@@ -63,6 +63,19 @@ class ClusterStateChangeTest extends MovingSlotFixture {
     }
 
     @Test
+    void the_incoming_owner_forwards_writes_until_the_move_has_ended() {
+        startCluster(BucketOptions.defaults(), null);
+        epochs.deliverStateToAll(moving);
+        assertThat(first.put(bucket, key, "old").failure).isNull();
+        world.run(200);
+
+        assertThat(incoming.put(bucket, key, "new").failure).isNull();
+
+        assertThat(world.count(ReplicaMessage.Forward.class)).isEqualTo(1);
+        assertThat(first.values(bucket, key, 2)).containsExactly("new");
+    }
+
+    @Test
     void a_read_that_needs_a_stopped_replica_node_waits_for_the_epoch_that_ends_the_move() {
         startCluster(BucketOptions.defaults(), null);
         epochs.deliverStateToAll(moving);
