@@ -103,7 +103,14 @@ public sealed interface TransferMessage extends ReplicaMessage {
 
         @Override
         public NamedDots namedDots() {
-            return entries.isEmpty() ? NamedDots.NONE : NamedDots.toStore(NamedDots.of(entries, seen.bases()));
+            if (entries.isEmpty() && copies.isEmpty()) {
+                return NamedDots.NONE;
+            }
+            DotSet named = NamedDots.of(entries, seen.bases());
+            for (StreamResponse copy : copies) {
+                named = named.join(copy.namedDots().dots());
+            }
+            return NamedDots.toStore(named);
         }
     }
 

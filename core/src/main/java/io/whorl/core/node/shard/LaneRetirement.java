@@ -118,14 +118,14 @@ public final class LaneRetirement {
      * the sender had reported.
      */
     private boolean accepts(Message message, long asOf) {
-        DotSet unconfirmed = FrozenDotCheck.doubtful(message, retirements, asOf);
         if (bugs.has(PlantedBug.CLOSED_WITHOUT_FREEZE)) {
             return true;
         }
-        if (message instanceof TransferMessage.PullResponse response
-                && !response.copies().stream().allMatch(copy -> accepts(copy, asOf))) {
-            return false;
+        if (message instanceof TransferMessage.PullResponse response && hasOnlyCopies(response)) {
+            // A dot has a meaning only within its replica.
+            return response.copies().stream().allMatch(copy -> accepts(copy, asOf));
         }
+        DotSet unconfirmed = FrozenDotCheck.doubtful(message, retirements, asOf);
         if (unconfirmed.isEmpty()) {
             return true;
         }
@@ -152,7 +152,7 @@ public final class LaneRetirement {
             // The coordinator can do without the sender's read.
             return resolved.withMessage(new CrossZoneForward(forward.forward(), null, forward.relayed()));
         }
-        return isReadOnly(resolved.message())
+        return isReadOnly(resolved.message()) || hasOnlyCopies(resolved.message())
                 ? resolved.withMessage(asRejection((ReplicaMessage) resolved.message()))
                 : null;
     }
@@ -169,6 +169,12 @@ public final class LaneRetirement {
     /** Returns true if the receiver only reads the records of this message, to complete a request of its own. */
     private static boolean isReadOnly(Message message) {
         return !message.namedDots().stored();
+    }
+
+    private static boolean hasOnlyCopies(Message message) {
+        return message instanceof TransferMessage.PullResponse response
+                && response.entries().isEmpty()
+                && !response.copies().isEmpty();
     }
 
     private static ReplicaId replicaOf(Message message) {
