@@ -141,7 +141,7 @@ final class ChangeQueue implements PaxosParticipant.AgreementListener {
         process();
     }
 
-    /** Called when a peer is told that its request was not applied. */
+    /** Called when a peer is notified that its request was not applied. */
     void rememberNotApplied(NodeId requester, long requestId, Failure failure) {
         notApplied.put(new ChangeRequestKey(requester, requestId), failure);
         if (notApplied.size() > MAX_REMEMBERED_FAILURES) {
