@@ -271,7 +271,6 @@ final class PeerRepair {
 
     /** Sends all due summaries and requests. Returns true if there is work, or a response is outstanding. */
     boolean runRound() {
-
         changed.clear();
         long now = shard.now();
         for (RepairExchange exchange : active.values()) {
@@ -294,7 +293,6 @@ final class PeerRepair {
             }
             busy = busy || exchange.isBusy();
         }
-
         open.stream()
                 .filter(exchange -> exchange.needsProbe(now, newestAnswered))
                 .findFirst()

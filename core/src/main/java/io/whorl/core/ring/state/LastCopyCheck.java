@@ -94,7 +94,7 @@ public final class LastCopyCheck {
      * Objects if the member and other missing ones are enough for a sloppy quorum. They may be cut off together, and acknowledge
      * writes as each other's fallback nodes although they share no partition.
      *
-     * @param missing the members that may be serving callers out of reach, including this one
+     * @param missing the members that may be running out of reach, including this one
      */
     Optional<Objection> objectionOfSloppyQuorum(List<NodeId> missing) {
         if (missing.size() < 2) {

@@ -137,15 +137,20 @@ public final class RemovalRule {
                 copies.objection(Safeguard.WRITES)));
     }
 
-    /** New members that are not ready have no callers yet. A bad version may crash on several of them at once, so they do not count. */
+    /**
+     * A bad version may crash on several new members at once. They are not ready, so they have no callers, and cannot acknowledge a
+     * write by themselves. They do store the writes of an older member that is cut off with them.
+     */
     private RemovalVerdict unlessCutOffWithOthers(RemovalVerdict verdict) {
         if (!verdict.isPermitted() || facts.presence() == Presence.CLOSED) {
             return verdict;
         }
         List<NodeId> missing = state.unremovedIds().stream()
                 .filter(node -> node.equals(facts.member()) || !remains(node))
-                .filter(node -> !facts.observer().newcomers().contains(node))
                 .toList();
+        if (facts.observer().newcomers().containsAll(missing)) {
+            return verdict;
+        }
         return new RemovalVerdict(true, verdict.reason(), verdict.safeguard(), copies.objectionOfSloppyQuorum(missing));
     }
 

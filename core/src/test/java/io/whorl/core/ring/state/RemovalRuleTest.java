@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -307,6 +308,20 @@ class RemovalRuleTest {
         newcomers = List.of(OTHER);
 
         assertThat(objection(Occasion.OWN_END, Presence.PRESENT, 0)).contains("not ready");
+    }
+
+    @ParameterizedTest(name = "the member is new: {0}, the other is new: {1}")
+    @CsvSource({"false, false, false", "false, true, false", "true, false, false", "true, true, true"})
+    void members_that_may_form_a_sloppy_quorum_stay_unless_none_has_callers(
+            boolean isNew, boolean isOtherNew, boolean isPermitted) {
+        start(5, BucketOptions.defaults());
+        Member withoutSlots = member(6);
+        apply(new ClusterChange.Admit(withoutSlots, Optional.empty()));
+        newcomers = Stream.of(MEMBER, withoutSlots.id())
+                .filter(node -> node.equals(MEMBER) ? isNew : isOtherNew)
+                .toList();
+
+        assertThat(decide(Occasion.ABSENCE, Presence.DEAD, 60).isPermitted()).isEqualTo(isPermitted);
     }
 
     @Test
