@@ -28,14 +28,6 @@ public final class SafeStopCheck {
 
     /** Applies while the check sends no messages. */
     private static final int MAX_LOCAL_POLL_TICKS = 10;
-    /**
-     * A member of an older version never responds. After this many retries the check relies on what this node knows of
-     * it.
-     */
-    private static final int MAX_RETRIES = 5;
-
-    /** The check waits at least this many of a member's round trips for its report. */
-    private static final int MIN_ROUND_TRIPS = 4;
 
     private static final long LOG_INTERVAL_NANOS = 10_000_000_000L;
 
@@ -45,12 +37,10 @@ public final class SafeStopCheck {
     private final CompletableFuture<Void> done = new CompletableFuture<>();
     private volatile String reason = "the node does not belong to a cluster yet";
     private long requestId;
-    private long requestedAt;
 
     /** Whether the members were asked again, because their reports showed an obstacle. */
     private boolean hasAskedAgain;
 
-    private int retries;
     private long loggedAt;
     private String loggedReason = "";
 
@@ -165,7 +155,6 @@ public final class SafeStopCheck {
     /** Discards the members' earlier reports, so that they are requested again once this obstacle is gone. */
     private Optional<String> blockedBy(String obstacle) {
         requestId = 0;
-        retries = 0;
         return Optional.of(obstacle);
     }
 
@@ -174,8 +163,7 @@ public final class SafeStopCheck {
             return requestReports(state, "the members have not reported the state of their data yet");
         }
         List<NodeId> pending = pendingMembers(state);
-        if (!pending.isEmpty() && (retries < MAX_RETRIES || mayStillRespond(pending))) {
-            retries++;
+        if (!pending.isEmpty()) {
             pending.forEach(member -> dataReports.requestReport(member, requestId));
             return Optional.of(
                     "member " + state.describe(pending.get(0)) + " has not reported the state of its data yet");
@@ -184,7 +172,8 @@ public final class SafeStopCheck {
     }
 
     private List<NodeId> pendingMembers(ClusterState state) {
-        return state.memberIds().stream()
+        return state.unremovedIds().stream()
+                .filter(dataReports::canReport)
                 .filter(member -> dataReports.response(member, requestId).isEmpty())
                 .toList();
     }
@@ -204,18 +193,8 @@ public final class SafeStopCheck {
         return checkInMemoryCopies(state);
     }
 
-    /** The first retries take less time than a round trip to a distant zone. */
-    private boolean mayStillRespond(List<NodeId> pending) {
-        long waitedNanos = lane.nanoTime() - requestedAt;
-        return node.liveness().stream()
-                .filter(member -> pending.contains(member.member()))
-                .anyMatch(member -> waitedNanos < MIN_ROUND_TRIPS * member.roundTripNanos());
-    }
-
     private Optional<String> requestReports(ClusterState state, String obstacle) {
-        retries = 0;
         hasAskedAgain = requestId != 0;
-        requestedAt = lane.nanoTime();
         requestId = dataReports.nextRequestId();
         state.members().forEach(member -> dataReports.requestReport(member.id(), requestId));
         return Optional.of(obstacle);
