@@ -1,0 +1,84 @@
+package io.whorl.storage.damage;
+
+import static io.whorl.storage.TestDatabase.damageFooter;
+import static io.whorl.storage.TestDatabase.damageMiddle;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.whorl.core.spi.Space;
+import io.whorl.storage.HeapStorageEngine;
+import io.whorl.storage.TestDatabase;
+import io.whorl.storage.directory.DataDirectory;
+import io.whorl.storage.directory.DurableMarker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
+
+/** Tests damage to the part of the log that was not synced. A running node must not lose those writes unnoticed. */
+class RecoveryRehearsalTest {
+    private TestDatabase database;
+    private RepairableDatabase rocks;
+
+    @BeforeEach
+    void open(@TempDir Path directory) throws IOException, RocksDBException {
+        database = new TestDatabase(directory);
+        rocks = database.rocks();
+        DurableMarker.open(new DataDirectory(directory).durableMarker()).close();
+    }
+
+    @AfterEach
+    void close() {
+        database.close();
+    }
+
+    @Test
+    void a_database_is_not_reopened_without_the_end_of_its_log() throws Exception {
+        database.put(Space.META, new byte[1]);
+        rocks.closeUntilReopened();
+
+        damageMiddle(logIn(rocks.database()));
+
+        assertThatThrownBy(database::reopen).hasMessageContaining("has lost batches");
+    }
+
+    @Test
+    void a_repair_fails_if_its_copy_lacks_the_end_of_the_log() throws Exception {
+        database.put(Space.META, new byte[1]);
+        DatabaseRepair repair = new DatabaseRepair(rocks, new HeapStorageEngine(), new LossFence());
+
+        damageMiddle(logIn(rocks.database()));
+
+        assertThatThrownBy(() -> repair.run(Space.RECORDS, replica -> true)).hasMessageContaining("has lost batches");
+    }
+
+    @Test
+    void a_start_without_paranoid_checks_does_not_skip_a_batch_in_the_middle_of_the_log() throws Exception {
+        Path table = database.writeTable(Space.RECORDS, new byte[1]);
+        for (byte key = 0; key < 5; key++) {
+            database.put(Space.RECORDS, new byte[] {key});
+        }
+        database.close();
+
+        damageFooter(table);
+        damageMiddle(logIn(rocks.database()));
+
+        assertThatThrownBy(database::reopen)
+                .isInstanceOfSatisfying(
+                        RocksDBException.class,
+                        error -> assertThat(TableFile.isCorruption(error)).isTrue());
+    }
+
+    private static Path logIn(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .max(Path::compareTo)
+                    .orElseThrow();
+        }
+    }
+}
