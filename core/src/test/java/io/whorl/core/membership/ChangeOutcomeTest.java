@@ -32,6 +32,7 @@ class ChangeOutcomeTest {
         RecordingCallback<BucketDefinition> created = requester.createBucket("b", BucketOptions.defaults());
         world.until(created::isDone);
         assertThat(created.failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
+        world.until(requester.createBucket("later", BucketOptions.defaults())::isDone);
         world.heal();
         world.run(2_000);
 
@@ -53,5 +54,24 @@ class ChangeOutcomeTest {
         world.until(created::isDone);
 
         assertThat(created.failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+    }
+
+    @Test
+    void a_voter_does_not_repeat_a_rejection_after_the_change_was_applied() {
+        world.until(requester.createBucket("b", BucketOptions.defaults())::isDone);
+        List<TestWorld.SentMessage> requests = world.sent.stream()
+                .filter(message -> message.is(ChangeMessage.ChangeRequest.class))
+                .toList();
+        world.heal();
+        world.run(2_000);
+        requester.bucket("b", BucketOptions.defaults());
+        world.run(100);
+        world.sent.clear();
+
+        requests.forEach(world::deliver);
+        world.run(100);
+
+        assertThat(requests).isNotEmpty();
+        assertThat(world.count(ChangeMessage.ChangeFailed.class)).isZero();
     }
 }

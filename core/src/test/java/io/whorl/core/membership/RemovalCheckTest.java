@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.ChangeMessage;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.ClusterMessage.DiscoverCluster;
+import io.whorl.core.message.Envelope;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.BucketDefinition;
@@ -56,8 +58,13 @@ class RemovalCheckTest {
         assertThat(state().removed()).containsExactly(lost.id());
     }
 
-    @Test
-    void a_delayed_replacement_at_the_same_address_is_refused_after_another_removal() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_delayed_replacement_at_the_same_address_is_refused_after_another_removal(boolean hasRegisters) {
+        if (!hasRegisters) {
+            voter.bucket("values", BucketOptions.defaults());
+            voter.change(new ClusterChange.DropBucket(registers.number()));
+        }
         world.run(10_000);
         world.loses = message ->
                 message.is(MoveMessage.class) || (message.is(DiscoverCluster.class) && message.to() != requester);
@@ -162,6 +169,38 @@ class RemovalCheckTest {
 
         assertThat(RemovalCheck.needsOwnEpoch(admission, voter.node.monitor().departures()))
                 .isTrue();
+    }
+
+    @Test
+    void a_removal_does_not_share_the_epoch_of_a_later_change() {
+        lost.kill();
+        world.run(100);
+
+        voter.change(new ClusterChange.CreateBucket("ahead", BucketOptions.defaults()));
+        RecordingCallback<ClusterState> removal = voter.change(new ClusterChange.Remove(lost.id()));
+        voter.change(new ClusterChange.CreateBucket("later", BucketOptions.defaults()));
+        world.until(removal::isDone);
+
+        assertThat(removal.result.bucket("later")).isEmpty();
+    }
+
+    @Test
+    void the_exclusion_of_an_old_owner_has_its_own_epoch() {
+        assertThat(RemovalCheck.needsOwnEpoch(
+                        new ClusterChange.ExcludeSource(new ClusterChange.MoveId(0, 1)), Departures.NONE))
+                .isTrue();
+    }
+
+    @Test
+    void a_voter_does_not_propose_its_own_removal() {
+        voter.receive(
+                requester,
+                new Envelope(0, state().epoch(), new ChangeRequest(1, new ClusterChange.Remove(voter.id()))));
+        world.run(1_000);
+
+        assertThat(world.sent)
+                .anyMatch(message -> message.envelope().message() instanceof ChangeMessage.ChangeFailed failed
+                        && failed.failure().detail().contains("is not lost"));
     }
 
     private void enableAutomaticRemoval() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.ClusterMessage;
+import io.whorl.core.message.handshake.Hello;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.spi.Transport;
@@ -198,6 +199,51 @@ class StrangerGuardTest {
         world.heal();
 
         awaitCluster(0, 1, 2);
+    }
+
+    @Test
+    void only_the_cluster_at_a_contact_point_and_the_former_one_are_accepted() {
+        List<Transport.Sink> sinks = new ArrayList<>();
+        List.of(0, 1, 2).forEach(node -> world.node(node).onTransportStart = sinks::add);
+        start(0, 1);
+        start(1, 1);
+        WorldNode joiner = configure(2, 1, addresses(3));
+        joiner.options = config ->
+                config.with(NodeOptions.REJOINS, sinks.get(0).hello().cluster().orElseThrow());
+        joiner.start();
+        Transport.Sink guard = sinks.get(2);
+        Hello other = sinks.get(1).hello();
+
+        assertThat(guard.checkPeer(sinks.get(0).hello(), Optional.empty())).isEmpty();
+        assertThat(guard.checkPeer(other, Optional.of(other.address()))
+                        .orElseThrow()
+                        .reason())
+                .contains("have not led to the cluster");
+        assertThat(guard.checkPeer(other, Optional.of(world.node(3).address))).isEmpty();
+    }
+
+    @Test
+    void a_node_with_enough_votes_bootstraps_no_cluster_while_it_is_connected_to_a_silent_member() {
+        start(0, 1);
+        world.loses = message -> message.to() == world.node(0);
+        start(1, 2, 1, 2, 0);
+        start(2, 2, 1, 2);
+
+        assertThat(world.count(ClusterMessage.Vote.class)).isPositive();
+        assertThat(world.node(1).node.state()).isEmpty();
+    }
+
+    /** The dialing node may join another cluster while the connection lasts, and would then admit this one. */
+    @ParameterizedTest(name = "with contact point {0}")
+    @ValueSource(ints = {0, 2})
+    void a_node_does_not_ask_a_stranger_that_has_dialed_in(int contactPoint) {
+        start(0, 2, contactPoint);
+        start(1, 2, 2, 0);
+
+        assertThat(world.sent)
+                .filteredOn(message -> message.is(ClusterMessage.DiscoverCluster.class))
+                .extracting(TestWorld.SentMessage::from)
+                .containsOnly(world.node(1));
     }
 
     private void start(int index, int foundingNodes, int... contactPoints) {

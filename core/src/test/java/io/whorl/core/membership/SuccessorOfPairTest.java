@@ -8,6 +8,7 @@ import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A single ephemeral node with registers has got a second member. That one crashes, and a third node asks to join. */
@@ -15,6 +16,7 @@ class SuccessorOfPairTest {
     private final TestWorld world = new TestWorld(3);
     private final WorldNode first = ephemeral(0);
     private final WorldNode second = ephemeral(1).contacts(first);
+    private List<String> zones = List.of("", "", "");
 
     @Test
     void the_crashed_member_is_removed_before_the_successor_is_admitted() {
@@ -49,6 +51,26 @@ class SuccessorOfPairTest {
         assertThat(afterCrashAndAdmission().removed()).isEmpty();
     }
 
+    @Test
+    void the_removed_member_does_not_know_that_the_other_has_its_registers() {
+        startPair();
+        world.run(100);
+        afterCrashAndAdmission();
+
+        second.start();
+        world.until(() -> second.stopReason != null);
+
+        assertThat(second.node.monitor().wasRedundant()).isFalse();
+    }
+
+    @Test
+    void a_node_of_another_zone_is_no_successor() {
+        zones = List.of("a", "b", "a");
+        startPair();
+
+        assertThat(afterCrashAndAdmission().removed()).isEmpty();
+    }
+
     private void startPair() {
         world.cluster(1);
         first.bucket("r", BucketOptions.builder().linearizable().build());
@@ -66,7 +88,7 @@ class SuccessorOfPairTest {
 
     private WorldNode ephemeral(int number) {
         WorldNode node = world.node(number);
-        node.options = config -> config.with(NodeOptions.EPHEMERAL, true);
+        node.options = config -> config.with(NodeOptions.EPHEMERAL, true).with(NodeOptions.ZONE, zones.get(number));
         return node;
     }
 

@@ -3,12 +3,16 @@ package io.whorl.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.message.DataMessage;
 import io.whorl.core.message.DataMessage.DamageReport;
 import io.whorl.core.message.DataMessage.DataReport;
 import io.whorl.core.message.Envelope;
+import io.whorl.core.message.ScanMessage;
 import io.whorl.core.message.TransferMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.core.spi.Space;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.testing.TestWorld;
@@ -91,6 +95,86 @@ class RebuildSpaceCheckTest {
         peer.bucket("once", BucketOptions.builder().writeQuorum(1).build());
         fillDisk();
         assertThat(check()).isEmpty();
+    }
+
+    @Test
+    void the_database_stays_until_every_other_replica_has_been_read() {
+        fillDisk();
+        world.holds = this::isScanOfPeer;
+        assertThat(check()).isEmpty();
+
+        world.holds = message -> false;
+        world.until(() -> !decisions.isEmpty());
+        assertThat(decisions).containsExactly(true);
+    }
+
+    @Test
+    void the_replicas_are_read_again_after_a_member_was_absent() {
+        fillDisk();
+        world.holds = message -> message.is(DataReport.class);
+        assertThat(check()).isEmpty();
+
+        world.cut(peer, rebuilt);
+        world.run(2_000);
+        world.heal();
+        world.holds = this::isScanOfPeer;
+        world.run(20_000);
+
+        assertThat(decisions).isEmpty();
+    }
+
+    @Test
+    void the_database_stays_while_the_cluster_reports_a_loss() {
+        DataMessage.KnownLoss loss =
+                new DataMessage.KnownLoss(bucket.number(), List.of(peer.id()), List.of(0), List.of(), 1);
+        rebuilt.receive(peer, new Envelope(rebuilt.node.incarnation(), 0, new DataMessage.KnownLosses(List.of(loss))));
+        fillDisk();
+
+        assertThat(check()).isEmpty();
+    }
+
+    @Test
+    void the_database_stays_while_a_member_without_replicas_is_down() {
+        fillDisk();
+        joinWithoutData().kill();
+
+        assertThat(check()).isEmpty();
+    }
+
+    @Test
+    void the_database_stays_while_a_second_replica_is_rebuilt() {
+        fillDisk();
+        joinWithoutData();
+        peer.kill();
+        nodes.get(0).change(new ClusterChange.Remove(peer.id()));
+        world.until(() -> rebuilt.node.state().orElseThrow().removed().contains(peer.id()));
+
+        assertThat(check()).isEmpty();
+    }
+
+    @Test
+    void registers_are_read_even_if_they_have_all_their_replicas() {
+        world.loses = message -> false;
+        world.until(() -> RebalanceProgress.isStable(peer.node.state().orElseThrow()));
+        peer.bucket("r", BucketOptions.builder().linearizable().build());
+        world.isolate(peer);
+
+        new ReplicaReadCheck(peer.node, world.lane(), peer.node.state().orElseThrow(), decisions::add).start();
+        world.until(() -> !decisions.isEmpty());
+
+        assertThat(decisions).containsExactly(false);
+    }
+
+    private boolean isScanOfPeer(TestWorld.SentMessage message) {
+        return message.is(ScanMessage.class) && message.to() == peer;
+    }
+
+    private WorldNode joinWithoutData() {
+        world.loses = message -> message.is(TransferMessage.class);
+        WorldNode joiner = world.node(3).contacts(nodes.get(0));
+        joiner.start();
+        world.until(() -> joiner.ready);
+        return joiner;
     }
 
     private void fillDisk() {

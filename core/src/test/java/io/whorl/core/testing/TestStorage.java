@@ -5,6 +5,10 @@ import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
 import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.StorageEngine.Cursor;
+import io.whorl.core.spi.StorageEngine.PreviousShutdown;
+import io.whorl.core.spi.StorageEngine.SyncCallback;
+import io.whorl.core.spi.StorageEngine.ValueDecoder;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
@@ -18,8 +22,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * An in-memory storage engine that records every batch, so that a crash can revert to an earlier one. The test can
@@ -67,6 +73,12 @@ public final class TestStorage implements StorageEngine {
     /** The replicas from which the storage reports to have removed damaged entries. */
     public List<ReplicaId> withLostEntries = List.of();
 
+    /** True to report that no salvage could get past the damage yet. */
+    public boolean delaysSalvage;
+
+    /** The replicas whose loss is currently accepted. */
+    public final Set<ReplicaId> acceptedLosses = new TreeSet<>();
+
     public TestStorage() {
         for (Space space : Space.values()) {
             spaces.put(space, new TreeMap<>());
@@ -104,6 +116,20 @@ public final class TestStorage implements StorageEngine {
             @Override
             public List<ReplicaId> replicasWithLostEntries() {
                 return withLostEntries;
+            }
+
+            @Override
+            public boolean delaysSalvage(ReplicaId replica) {
+                return delaysSalvage;
+            }
+
+            @Override
+            public void setAccepted(ReplicaId replica, boolean isAccepted) {
+                if (isAccepted) {
+                    acceptedLosses.add(replica);
+                } else {
+                    acceptedLosses.remove(replica);
+                }
             }
         };
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.node.runtime.NodePhase;
@@ -367,6 +368,72 @@ class EphemeralLeaveTest {
         world.run(4_000);
 
         assertThat(outcomes).isEmpty();
+    }
+
+    @Test
+    void a_node_that_is_removed_during_its_handover_has_not_left() {
+        start(4);
+        stallMoves();
+        WorldNode node = nodes.get(3);
+        node.node.beginHandover();
+        world.run(500);
+        world.isolate(node);
+        world.until(() -> state().removed().contains(node.id()));
+
+        world.heal();
+        world.until(() -> node.stopReason != null);
+
+        assertThat(node.node.monitor().phase()).isEqualTo(NodePhase.REMOVED);
+    }
+
+    @Test
+    void a_node_that_is_about_to_end_resumes_its_handover_if_a_member_on_which_it_relies_disappears() {
+        start(3);
+        WorldNode joiner = world.node(3).contacts(nodes.get(0));
+        joiner.options = config -> config.with(NodeOptions.EPHEMERAL, true).with(NodeOptions.MOVES_AT_ONCE, 1);
+        joiner.start();
+        world.until(() -> !state().layout().formerReplicas().isEmpty());
+        stallMoves();
+        world.run(1_000);
+        joiner.node.handOver(3 * SECOND, MAX_STALL, failure -> outcomes.put(joiner, failure));
+        world.run(1_000);
+        world.loses = world.loses.or(message -> message.is(AgreementMessage.class)); // The joiner's aborts take time.
+        world.run(3_000);
+        assertThat(joiner.node.monitor().phase()).isEqualTo(NodePhase.WINDING_DOWN);
+
+        world.isolate(joiner);
+        world.run(3_000);
+
+        assertThat(outcomes).isEmpty();
+        assertThat(joiner.node.monitor().phase()).isEqualTo(NodePhase.CLOSING);
+    }
+
+    @Test
+    void a_node_that_is_not_ephemeral_continues_its_leave_after_a_restart() {
+        start(3);
+        stallMoves();
+        WorldNode node = nodes.get(2);
+        world.until(node.change(new ClusterChange.Leave(node.id()))::isDone);
+
+        node.kill();
+        node.options = config -> config;
+        node.start();
+        world.run(2_000);
+
+        assertThat(state().has(node.id(), Member.MembershipStatus.LEAVING)).isTrue();
+    }
+
+    @Test
+    void the_only_voter_keeps_its_vote_while_no_staying_member_responds() {
+        start(2);
+        int voter = state().voters().contains(nodes.get(0).id()) ? 0 : 1;
+        WorldNode node = nodes.get(voter);
+        world.isolate(node);
+
+        close(voter);
+        world.run(2_000);
+
+        assertThat(node.node.state().orElseThrow().voters()).containsExactly(node.id());
     }
 
     private void start(int size) {

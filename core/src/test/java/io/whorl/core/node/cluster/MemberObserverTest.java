@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.AgreementMessage;
+import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.DataMessage;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.ring.BucketDefinition;
@@ -13,10 +15,13 @@ import io.whorl.core.ring.state.MemberFacts;
 import io.whorl.core.ring.state.MemberFacts.Medium;
 import io.whorl.core.ring.state.MemberFacts.Presence;
 import io.whorl.core.ring.state.RebalanceProgress;
+import io.whorl.core.ring.state.Safeguard;
+import io.whorl.core.testing.TestStorage;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -235,6 +240,134 @@ class MemberObserverTest {
 
         assertThat(state().unremovedIds()).hasSize(6);
         assertThat(self.values(bucket, "k", 3)).containsExactly("v");
+    }
+
+    @Test
+    void a_silent_member_that_is_connected_is_neither_absent_nor_relied_on() {
+        start(3, false);
+
+        world.loses = message -> message.from() == member;
+        world.run(5_000);
+
+        assertThat(facts().presence()).isEqualTo(Presence.PRESENT);
+        assertThat(facts().observer().responsive()).doesNotContain(member.id());
+        assertThat(facts().observer().isEphemeral()).isFalse();
+    }
+
+    @Test
+    void a_member_has_not_closed_while_it_is_connected() {
+        start(3, false);
+        member.node.drain(() -> {});
+        world.run(100);
+
+        world.loses = message -> message.from() == member;
+        world.run(10_000);
+
+        assertThat(facts().presence()).isEqualTo(Presence.PRESENT);
+    }
+
+    @Test
+    void the_close_of_a_member_does_not_count_for_its_next_incarnation() {
+        start(3, true);
+        member.node.prepareDrain();
+        world.run(10);
+        member.drainAndExit();
+        world.until(() -> !member.isAlive());
+        member.start();
+        world.run(2_000);
+
+        world.cut(self, member);
+        assertThat(facts().presence()).isEqualTo(Presence.PRESENT);
+
+        world.heal();
+        world.run(1_000);
+        member = nodes.get(1);
+        world.cut(self, member);
+        assertThat(facts().observer().responsive()).contains(nodes.get(2).id());
+    }
+
+    @Test
+    void a_node_that_connects_later_learns_that_a_member_has_decided_to_end() {
+        start(3, true);
+        WorldNode ending = nodes.get(1);
+        world.cut(self, ending);
+        ending.node.prepareDrain();
+        world.run(100);
+
+        world.heal();
+        world.run(2_000);
+        world.cut(self, member);
+
+        assertThat(facts().observer().responsive()).containsExactly(self.id());
+    }
+
+    @Test
+    void each_absence_needs_a_new_round_trip_to_a_leaving_member() {
+        start(4, true);
+        self.bucket("single", BucketOptions.builder().replicas(1).build());
+        WorldNode leaving = nodes.get(1);
+        world.loses = message -> message.is(MoveMessage.class);
+        leaving.node.beginHandover();
+        world.run(1_000);
+        member.kill();
+        world.until(() -> facts().absentNanos() > 0);
+        world.run(100);
+        assertThat(facts().observer().responsive()).contains(leaving.id());
+        member.start();
+        world.run(3_000);
+
+        world.loses = world.loses.or(message -> message.is(DataMessage.class));
+        member.kill();
+        world.until(() -> facts().absentNanos() > 0);
+
+        assertThat(facts().observer().responsive()).doesNotContain(leaving.id());
+    }
+
+    @Test
+    void a_node_that_has_never_met_a_member_does_not_give_it_up_for_an_empty_directory() {
+        start(3, false);
+        self.bucket("single", BucketOptions.builder().replicas(1).build());
+        member.kill();
+        self = world.node(3).contacts(self);
+        self.start();
+        world.until(() -> self.ready);
+        assertThat(facts().medium()).isEqualTo(Medium.UNKNOWN);
+        assertThat(self.node.monitor().isEphemeral(member.id())).isFalse();
+
+        nodes.subList(0, 2).forEach(other -> world.cut(other, member));
+        member.storage = new TestStorage();
+        member.contacts(self).start();
+        world.run(2_000);
+
+        assertThat(member.startFailure).contains("last replica");
+    }
+
+    @Test
+    void the_voter_is_asked_to_check_the_writes_of_an_ephemeral_member_again() {
+        start(3, true);
+        world.loses = message -> message.is(AgreementMessage.class);
+
+        member.drainAndExit();
+        world.run(2_000);
+
+        assertThat(world.sent.stream()
+                        .map(sent -> sent.envelope().message())
+                        .filter(ChangeRequest.class::isInstance)
+                        .map(request -> ((ChangeRequest) request).safeguard()))
+                .containsOnly(Safeguard.WRITES);
+    }
+
+    /** The handshake of an older version does not say so. */
+    @Test
+    void a_member_has_no_directory_if_its_report_says_so() {
+        start(3, false);
+        world.cut(self, member);
+
+        self.node
+                .dataReports()
+                .onMessage(member.id(), new DataMessage.DataReport(0, false, 0, 0, List.of(), Optional.empty()));
+
+        assertThat(facts().medium()).isEqualTo(Medium.MEMORY);
     }
 
     private void start(int size, boolean areEphemeral) {

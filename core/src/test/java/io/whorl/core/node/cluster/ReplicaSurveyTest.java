@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.message.DataMessage.DamageReport;
 import io.whorl.core.message.DataMessage.DataReport;
+import io.whorl.core.message.MoveMessage;
+import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.Ring;
+import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.util.Comparator;
@@ -99,6 +103,24 @@ class ReplicaSurveyTest {
 
         report(INTACT, INTACT);
         assertThat(survey.incompleteReplicas(self.id())).isEmpty();
+    }
+
+    @Test
+    void a_peer_without_a_complete_replica_restores_nothing() {
+        BucketDefinition single =
+                self.bucket("single", BucketOptions.builder().replicas(1).build());
+        world.loses = world.loses.or(message -> message.is(MoveMessage.class));
+        self.change(new ClusterChange.ChangeBucket("single", BucketOptions.defaults()));
+        world.run(1_000);
+        Ring ring = self.node.state().orElseThrow().ring();
+
+        survey.restorableReplicas();
+        report(INTACT, INTACT);
+
+        for (int partition = 0; partition < ring.partitions(); partition++) {
+            assertThat(survey.restorableReplicas().test(new ReplicaId(single.number(), partition)))
+                    .isEqualTo(!ring.primaries(partition, 1).contains(self.id()));
+        }
     }
 
     private static Optional<DamageReport> damaged(ReplicaId replica) {

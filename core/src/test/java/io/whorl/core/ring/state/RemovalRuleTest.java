@@ -33,6 +33,7 @@ class RemovalRuleTest {
             BucketOptions.builder().linearizable().build();
 
     private final List<NodeId> responsive = new ArrayList<>();
+    private int partitions = 32;
     private ClusterState state;
     private Medium medium = Medium.DISK;
     private boolean isEphemeral = true;
@@ -372,10 +373,86 @@ class RemovalRuleTest {
                 .contains(new LastCopyCheck.Objection("is needed for a majority of the voters", false));
     }
 
+    @ParameterizedTest(name = "{0}, {1} for {2} s")
+    @CsvSource({
+        "ABSENCE, UNREACHABLE, 0",
+        "ABSENCE, DEAD, 0",
+        "ABSENCE, DEAD, 60",
+        "SUCCESSOR, DEAD, 0",
+        "WAITING_SUCCESSOR, DEAD, 0"
+    })
+    void a_silent_member_stays_while_a_fallback_node_that_has_been_ready_is_silent_too(
+            Occasion occasion, Presence presence, int seconds) {
+        partitions = 1;
+        start(4, BucketOptions.defaults());
+        leave(MEMBER);
+        List<NodeId> fallbacks = state.fallbacks(state.bucket("b").orElseThrow(), 0);
+        responsive.removeAll(fallbacks);
+        assertThat(objection(occasion, presence, seconds)).contains("acknowledged writes", "no response");
+
+        newcomers = fallbacks;
+        assertThat(decide(occasion, presence, seconds).isPermitted()).isTrue();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = "EMPTY_MEMORY", mode = EnumSource.Mode.EXCLUDE)
+    void the_last_replica_of_an_unknown_member_is_never_given_up(Occasion occasion) {
+        start(3, BucketOptions.builder().replicas(1).build());
+        medium = Medium.UNKNOWN;
+        leave(MEMBER);
+
+        assertThat(Presence.values())
+                .noneMatch(presence -> decide(occasion, presence, 600).isPermitted());
+    }
+
+    @Test
+    void one_of_two_replicas_of_registers_is_no_majority_for_a_rebuild_or_for_the_end_of_the_other() {
+        start(2, REGISTERS);
+        wasInEveryMajority = true;
+        leave(MEMBER);
+
+        assertThat(objection(Occasion.EMPTY_DIRECTORY, Presence.DEAD, 0)).contains("majority");
+        assertThat(objection(Occasion.OWN_END, Presence.PRESENT, 0)).contains("majority");
+        assertThat(LastCopyCheck.objectionToSelfReplacement(state, MEMBER, any -> true)
+                        .orElseThrow()
+                        .reason())
+                .contains("majority of the registers");
+    }
+
+    @Test
+    void the_voter_checks_the_keys_of_a_member_that_has_a_successor_again() {
+        start(3, BucketOptions.defaults());
+
+        assertThat(decide(Occasion.WAITING_SUCCESSOR, Presence.DEAD, 0).safeguard())
+                .isEqualTo(Safeguard.KEYS);
+    }
+
+    @Test
+    void a_damaged_member_relies_on_no_silent_replica() {
+        start(5, BucketOptions.defaults());
+
+        assertThat(LastCopyCheck.objectionToSelfReplacement(state, MEMBER, node -> !node.equals(OTHER))
+                        .orElseThrow()
+                        .reason())
+                .contains("acknowledged writes");
+    }
+
+    @Test
+    void a_member_whose_slots_are_being_added_is_in_no_majority() {
+        partitions = 1;
+        start(1, REGISTERS);
+        apply(new ClusterChange.Admit(member(2), Optional.empty()));
+        state.memberIds().forEach(node -> apply(new ClusterChange.BeginMoves(node, 1)));
+
+        assertThat(state.memberIds())
+                .filteredOn(node -> RegisterWitness.NONE.after(state, node).wasInEveryMajority())
+                .containsExactly(SELF);
+    }
+
     private void start(int size, BucketOptions options) {
         List<Member> members =
                 IntStream.rangeClosed(1, size).mapToObj(RemovalRuleTest::member).toList();
-        state = ClusterState.bootstrap(new ClusterId(1), "test", members, 32, List.of())
+        state = ClusterState.bootstrap(new ClusterId(1), "test", members, partitions, List.of())
                 .withLevel(ClusterLevel.LATEST)
                 .after(new ClusterChange.CreateBucket("b", options))
                 .state();
