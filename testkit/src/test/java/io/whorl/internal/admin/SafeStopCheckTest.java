@@ -1,5 +1,6 @@
 package io.whorl.internal.admin;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -8,6 +9,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.ChangeMessage.ChangeRequest;
+import io.whorl.core.message.DataMessage;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.MoveMessage;
@@ -18,12 +20,15 @@ import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Tests what keeps a deployment from stopping the next node. */
 class SafeStopCheckTest {
+    private static final Duration TICK = Duration.ofMillis(100);
+
     private SimulatedCluster cluster;
 
     @Test
@@ -85,6 +90,59 @@ class SafeStopCheckTest {
             cluster.node(0).protocol().dataReports().count();
 
             assertWaits("has one copy of each key");
+        });
+    }
+
+    @Test
+    void the_check_waits_for_slow_reports_and_does_not_use_those_of_an_earlier_check() {
+        VirtualTime.run(world -> {
+            start(world, 3, 3, true);
+            cluster.node(0).awaitNextMayStop(Duration.ofMinutes(2));
+            drop(message -> message instanceof DataMessage.DataReport);
+
+            assertThatThrownBy(() -> cluster.node(0).awaitNextMayStop(Duration.ofMillis(300)))
+                    .hasMessageContaining("has not reported");
+        });
+    }
+
+    @Test
+    void no_node_may_stop_while_a_member_without_data_is_still_leaving() {
+        VirtualTime.run(world -> {
+            start(world, 4, 3, true);
+            drop(message -> message instanceof ChangeRequest request
+                    && request.change() instanceof ClusterChange.CompleteLeave);
+
+            cluster.node(3).leaveAsync();
+            world.await(
+                    "the data has moved",
+                    () -> cluster.node(3).protocol().monitor().phase().hasHandedOver());
+
+            assertWaits("0 slots are left to move, and 0 former replicas");
+        });
+    }
+
+    /** By the end of the outage, the regular polls are ten ticks apart. */
+    @Test
+    void the_check_ends_within_a_few_ticks_after_its_obstacle() {
+        VirtualTime.run(world -> {
+            cluster = world.cluster("simulated")
+                    .options(config -> config.with(NodeOptions.MOVE_TICK, TICK))
+                    .start();
+            cluster.stop(2);
+            world.sleep(Duration.ofSeconds(1));
+            CompletableFuture<Void> check =
+                    world.spawn("check", () -> cluster.node(0).awaitNextMayStop(Duration.ofMinutes(2)));
+            world.sleep(Duration.ofSeconds(10));
+
+            cluster.startAll();
+            world.await(
+                    "the member is back",
+                    () -> cluster.node(0)
+                            .protocol()
+                            .isReachable(cluster.hosts().get(2).id()));
+            world.sleep(TICK.multipliedBy(4));
+
+            assertThat(check).isCompleted();
         });
     }
 

@@ -11,6 +11,7 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.DataMessage;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Message;
+import io.whorl.core.message.MoveMessage;
 import io.whorl.core.node.Node;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.ReplicaId;
@@ -18,19 +19,20 @@ import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.StorageException;
+import io.whorl.internal.lane.KernelLane;
 import io.whorl.storage.damage.DamageMarker;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
-import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.SimulatedHost;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -225,6 +227,43 @@ class ReplacementMonitorTest {
         });
     }
 
+    @Test
+    void a_node_that_stops_deletes_no_database() {
+        VirtualTime.run(world -> {
+            start(world, 1, BucketOptions.defaults());
+            Path empty = setAside(state().id(), ReplacementMarker.EMPTY);
+
+            monitor.start();
+            monitor.onStopping(true);
+            world.sleep(A_WHILE);
+
+            assertThat(empty).exists();
+        });
+    }
+
+    @Test
+    void a_rebuild_that_needs_space_deletes_no_database_of_another_cluster() {
+        VirtualTime.run(world -> {
+            start(world, 3, BucketOptions.defaults());
+            Path foreign = setAside(new ClusterId(1));
+            Path own = setAside(state().id());
+            drop(message -> message instanceof MoveMessage);
+            SimulatedHost host = cluster.hosts().get(2);
+            cluster.stop(2);
+            host.wipe(cluster.joiningConfig(2, cluster.hosts(), Optional.empty()));
+            host.startIfDown();
+            world.sleep(A_WHILE);
+            host.disk().faults().fullUntil(Long.MAX_VALUE);
+            IntStream.range(0, 10).forEach(key -> values().put(key, 1));
+
+            new DamagedFileCleanup(replacement, host.node(), lane).start();
+            world.await("a database is deleted", () -> Files.notExists(own));
+            world.sleep(A_WHILE);
+
+            assertThat(foreign).exists();
+        });
+    }
+
     private void start(World world, int nodes, BucketOptions options) throws InterruptedException {
         cluster = world.cluster("simulated")
                 .nodes(nodes)
@@ -293,42 +332,6 @@ class ReplacementMonitorTest {
         @Override
         public void setRestorable(Predicate<ReplicaId> replicas) {
             restorable = replicas;
-        }
-    }
-
-    /** Stands for the cluster lane, which runs on the same thread. */
-    private record KernelLane(Kernel kernel) implements Lane {
-        @Override
-        public boolean offer(Runnable task) {
-            execute(task);
-            return true;
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            kernel.after(0, task);
-        }
-
-        @Override
-        public Lane.Timer schedule(long delayNanos, Runnable task) {
-            AtomicReference<Runnable> pending = new AtomicReference<>(task);
-            kernel.after(delayNanos, () -> pending.get().run());
-            return () -> pending.set(() -> {});
-        }
-
-        @Override
-        public boolean isCurrent() {
-            return true;
-        }
-
-        @Override
-        public long nanoTime() {
-            return kernel.now();
-        }
-
-        @Override
-        public long wallMillis() {
-            return kernel.now() / Kernel.MILLI;
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.whorl.internal.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
@@ -80,6 +81,9 @@ class DamagedDatabaseStartTest {
         engine.apply(stateOf(ADMITTED));
         replacement.close(engine);
 
+        assertThat(replacement.configure(config).get(NodeOptions.FORMER_MEMBER))
+                .as("a former member is admitted without a check of the other replicas")
+                .isFalse();
         assertThat(startAndReadState(config, ADDRESS)).isEqualTo(ADMITTED);
         assertThat(setAside().databases()).hasSize(1);
     }
@@ -112,6 +116,16 @@ class DamagedDatabaseStartTest {
 
         assertThat(startAndReadState(config, ADDRESS)).isEqualTo(ORIGINAL);
         assertThat(ReplacementMarker.HANDING_OVER.isIn(database)).isFalse();
+    }
+
+    @Test
+    void no_replacement_is_attempted_if_the_database_does_not_open_for_another_reason_than_damage() throws IOException {
+        Files.writeString(new DataDirectory(directory).format(), "whorl-storage-format 999");
+
+        assertThatThrownBy(() -> startAndReadState(config, ADDRESS)).hasMessageContaining("999");
+
+        assertThat(ReplacementMarker.NOT_ADMITTED.isIn(database)).isFalse();
+        assertThat(table).exists();
     }
 
     private byte[] startAndReadState(Config options, Address address) {

@@ -16,8 +16,15 @@ import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.NodeMemory;
+import io.whorl.storage.damage.DamageMarker;
+import io.whorl.storage.directory.DataDirectory;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +54,7 @@ class FormerDatabaseTest {
         assertThat(ReplacementMarker.REDUNDANT.isIn(former)).isEqualTo(isRedundant);
         assertThat(replacement.damagedDatabases(replacement.configure(config).get(NodeOptions.REJOINS)))
                 .containsExactly(former);
+        assertThat(replacement.configure(config).get(NodeOptions.FORMER_MEMBER)).isTrue();
     }
 
     @Test
@@ -66,6 +74,30 @@ class FormerDatabaseTest {
         Whorl.builder().dataDirectory(directory).partitions(1).start().close();
 
         assertThat(open(config).setAside().databases()).isEmpty();
+    }
+
+    @Test
+    void a_database_whose_hints_cannot_be_read_is_neither_empty_nor_redundant() throws IOException {
+        byte[] hint = new byte[50_000];
+        new SplittableRandom(1).nextBytes(hint);
+        endMembership(new WriteBatch().put(Space.HINTS, new byte[1], hint));
+        config.get(HostOptions.MEMORY).storage(directory).close(); // The recovery writes the table files.
+        new SelfReplacement(config, directory).markRedundant();
+        Path database = new DataDirectory(directory).database();
+        try (Stream<Path> files = Files.list(database)) {
+            Path table = files.filter(file -> file.toString().endsWith(".sst"))
+                    .max(Comparator.comparingLong(file -> file.toFile().length()))
+                    .orElseThrow();
+            byte[] bytes = Files.readAllBytes(table);
+            bytes[bytes.length / 2] ^= 1;
+            Files.write(table, bytes);
+            new DamageMarker(database).write(table.getFileName().toString()); // Keeps a repair from beginning.
+        }
+
+        Path former = open(config).setAside().latest().orElseThrow();
+
+        assertThat(ReplacementMarker.EMPTY.isIn(former)).isFalse();
+        assertThat(ReplacementMarker.REDUNDANT.isIn(former)).isFalse();
     }
 
     private void endMembership(WriteBatch data) {

@@ -16,6 +16,7 @@ import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.value.Callback;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.RebalanceProgress;
@@ -139,6 +140,10 @@ class EphemeralSafeguardsTest {
 
             assertThat(state().removed())
                     .doesNotContain(cluster.registry().all().get(0).id());
+            assertThat(state().members())
+                    .as("the successor hands back what it has received")
+                    .filteredOn(member -> member.status() == Member.MembershipStatus.ACTIVE)
+                    .hasSize(3);
         });
     }
 
@@ -312,6 +317,7 @@ class EphemeralSafeguardsTest {
             world.sleep(START_TIMEOUT.multipliedBy(2));
 
             assertThat(cluster.node(newcomer.index()).ready()).isNotDone();
+            assertThat(cluster.node(newcomer.index()).isEphemeralNewcomer()).isTrue();
             assertThat(cluster.node(platform.oldest().index()).ready()).isCompleted();
         });
     }
@@ -389,6 +395,24 @@ class EphemeralSafeguardsTest {
             assertThat(state().ring().nodes())
                     .hasSize(3)
                     .doesNotContain(platform.oldest().id());
+        });
+    }
+
+    @Test
+    void a_node_that_has_lost_its_disk_is_not_ready_while_its_replicas_are_rebuilt() {
+        VirtualTime.run(world -> {
+            start(world, 3, config -> config.with(NodeOptions.EPHEMERAL, false));
+            cluster.network()
+                    .holdMessages((sender, message) ->
+                            message instanceof MoveMessage ? Duration.ofHours(1).toNanos() : 0);
+            platform.reuseAddresses();
+            platform.kill(platform.oldest());
+
+            SimulatedHost successor = platform.start();
+            world.sleep(Duration.ofSeconds(10));
+
+            assertThat(state().removed()).hasSize(1);
+            assertThat(platform.isReady(successor)).isFalse();
         });
     }
 
