@@ -283,4 +283,21 @@ class PartitionCopiesTest {
 
         assertThat(PartitionCopies.read(shard, pull)).isEmpty();
     }
+
+    @Test
+    void the_retirement_that_a_copy_has_brought_survives_the_next_report() {
+        start(BucketOptions.defaults());
+        retireWriter();
+        target.start();
+        awaitMove();
+        Replica replica = target.node
+                .shards()
+                .owning(0)
+                .context
+                .replicas()
+                .get(new ReplicaId(buckets.get(0).number(), 0));
+        replica.maintenance().retirementReport(replica.seen().retiredThrough() + 100, incarnation -> false);
+
+        assertCompleteAfterRestart();
+    }
 }

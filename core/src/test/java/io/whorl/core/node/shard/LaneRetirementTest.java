@@ -26,6 +26,7 @@ import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.RetiredIncarnations;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -90,13 +91,22 @@ class LaneRetirementTest {
                         rejection -> assertThat(rejection.reason()).isEqualTo(RejectionReason.FROZEN));
     }
 
-    private Delivery copyWithDotsUpTo(long counter) {
-        DotSet seen = DotSet.range(new Actor(INCARNATION, 0, ActorRole.REPLICA), 1, counter);
+    @Test
+    void one_doubtful_copy_rejects_the_whole_response() {
+        lane.adopt(FROZEN);
+
+        assertThat(lane.admit(copyWithDotsUpTo(1, 2, 1)).message()).isInstanceOf(ReplicaMessage.RequestRejected.class);
+    }
+
+    private Delivery copyWithDotsUpTo(long... counters) {
         DotSet none = DotSet.empty();
-        TransferMessage.StreamResponse copy = new TransferMessage.StreamResponse(
-                1, replica.id(), seen, List.of(), null, none, false, TransferMessage.ChangeHistory.OMITTED);
+        List<TransferMessage.StreamResponse> copies = Arrays.stream(counters)
+                .mapToObj(counter -> DotSet.range(new Actor(INCARNATION, 0, ActorRole.REPLICA), 1, counter))
+                .map(seen -> new TransferMessage.StreamResponse(
+                        1, replica.id(), seen, List.of(), null, none, false, TransferMessage.ChangeHistory.OMITTED))
+                .toList();
         Message response = new TransferMessage.PullResponse(
-                1, new ReplicaId(2, 0), none, none, List.of(), false, false, false, List.of(copy));
+                1, new ReplicaId(2, 0), none, none, List.of(), false, false, false, copies);
         return new Delivery(new Delivery.DeliverySource(new NodeId(2), 2, 0), new Envelope(0, 1, response));
     }
 }
