@@ -1,6 +1,7 @@
 package io.whorl.internal.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -14,6 +15,7 @@ import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.value.Callback;
+import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Layout;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
@@ -100,8 +102,7 @@ class SafeStopCheckTest {
             cluster.node(0).awaitNextMayStop(Duration.ofMinutes(2));
             drop(message -> message instanceof DataMessage.DataReport);
 
-            assertThatThrownBy(() -> cluster.node(0).awaitNextMayStop(Duration.ofMillis(300)))
-                    .hasMessageContaining("has not reported");
+            assertWaits("has not reported");
         });
     }
 
@@ -143,6 +144,19 @@ class SafeStopCheckTest {
             world.sleep(TICK.multipliedBy(4));
 
             assertThat(check).isCompleted();
+        });
+    }
+
+    @Test
+    void the_check_does_not_wait_for_members_whose_version_cannot_report() {
+        VirtualTime.run(world -> {
+            cluster = world.cluster("simulated")
+                    .options(config -> config.with(NodeOptions.LEVEL, ClusterLevel.FIRST))
+                    .start();
+            drop(message -> message instanceof DataMessage.DataReport);
+
+            assertThatCode(() -> cluster.node(0).awaitNextMayStop(Duration.ofSeconds(20)))
+                    .doesNotThrowAnyException();
         });
     }
 
