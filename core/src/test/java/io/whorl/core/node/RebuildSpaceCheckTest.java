@@ -99,6 +99,8 @@ class RebuildSpaceCheckTest {
 
     @Test
     void the_database_stays_until_every_other_replica_has_been_read() {
+        world.until(rebuilt.change(new ClusterChange.ChangeBucket(
+                "b", BucketOptions.builder().readQuorum(1).build()))::isDone);
         fillDisk();
         world.holds = this::isScanOfPeer;
         assertThat(check()).isEmpty();

@@ -207,6 +207,7 @@ class DamagedTablesTest {
         check(damagedTable(Space.RECORDS, key(1)));
 
         assertThat(unnoticed).exists();
+        assertThat(unnoticed.getParent().resolveSibling("REPAIR-COPY")).doesNotExist();
         assertThat(damaged.ledger().delaysSalvage(SECOND)).isTrue();
     }
 

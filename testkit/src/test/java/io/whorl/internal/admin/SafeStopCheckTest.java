@@ -23,6 +23,7 @@ import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -158,6 +159,46 @@ class SafeStopCheckTest {
             assertThatCode(() -> cluster.node(0).awaitNextMayStop(Duration.ofSeconds(20)))
                     .doesNotThrowAnyException();
         });
+    }
+
+    @Test
+    void a_report_from_before_a_restart_does_not_count() {
+        VirtualTime.run(world -> {
+            start(world, 3, 3, true);
+            cluster.node(0).awaitNextMayStop(Duration.ofMinutes(2));
+            dropReportsOf(2);
+            CompletionStage<?> check = cluster.node(0).nextMayStop();
+            world.sleep(Duration.ofSeconds(1));
+
+            cluster.stop(1);
+            world.sleep(Duration.ofSeconds(3));
+            dropReportsOf(1);
+            cluster.startAll();
+            world.sleep(Duration.ofSeconds(10));
+            assertThat(check).isNotDone();
+
+            drop(message -> false);
+            world.await("the check ends", check.toCompletableFuture()::isDone);
+        });
+    }
+
+    @Test
+    void the_check_waits_for_the_oldest_version_that_can_report() {
+        VirtualTime.run(world -> {
+            cluster = world.cluster("simulated")
+                    .options(config -> config.with(NodeOptions.LEVEL, ClusterLevel.FIRST + 1))
+                    .start();
+            drop(message -> message instanceof DataMessage.DataReport);
+
+            assertWaits("has not reported");
+        });
+    }
+
+    private void dropReportsOf(int index) {
+        cluster.network()
+                .holdMessages((sender, message) -> sender.index() == index && message instanceof DataMessage.DataReport
+                        ? Duration.ofHours(1).toNanos()
+                        : 0);
     }
 
     private void start(World world, int nodes, int replicas, boolean arePersistent) throws InterruptedException {

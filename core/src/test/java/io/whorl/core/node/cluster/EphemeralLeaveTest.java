@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when an ephemeral node ends, and what the other members make of that. */
@@ -257,9 +258,13 @@ class EphemeralLeaveTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void a_removed_node_knows_whether_the_remaining_members_had_its_writes(boolean isOtherRemovedToo) {
+    @CsvSource({"false, true", "true, true", "false, false", "true, false"})
+    void a_removed_node_knows_whether_the_remaining_members_had_its_writes(
+            boolean isOtherRemovedToo, boolean isRebuilt) {
         start(5);
+        if (!isRebuilt) {
+            stallMoves();
+        }
         for (WorldNode lost : nodes.subList(isOtherRemovedToo ? 3 : 4, 5)) {
             lost.kill();
         }

@@ -110,6 +110,16 @@ class MemberChangesTest {
         assertThat(state.memberIds()).as("members whose data has ended").noneMatch(departures(false)::contains);
     }
 
+    @Test
+    void an_admission_does_not_give_up_one_of_two_replicas_of_registers() {
+        start(2, REGISTERS);
+        ClusterStateDraft draft = new ClusterStateDraft(state, PlantedBugs.NONE, departures(true));
+
+        draft.apply(new ClusterChange.Admit(member(3, "a"), Optional.empty()));
+
+        assertThat(draft.build().removed()).isEmpty();
+    }
+
     private String objection(ClusterChange change, boolean wasInEveryMajority) {
         return RemovalCheck.objection(state, change, Safeguard.KEYS, departures(wasInEveryMajority))
                 .map(Failure::detail)

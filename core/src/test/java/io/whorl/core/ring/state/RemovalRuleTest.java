@@ -3,6 +3,7 @@ package io.whorl.core.ring.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.Quorums;
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.ClusterLevel;
@@ -381,7 +382,7 @@ class RemovalRuleTest {
         "SUCCESSOR, DEAD, 0",
         "WAITING_SUCCESSOR, DEAD, 0"
     })
-    void a_silent_member_stays_while_a_fallback_node_that_has_been_ready_is_silent_too(
+    void a_silent_member_stays_while_a_fallback_node_is_silent_too_unless_both_are_new(
             Occasion occasion, Presence presence, int seconds) {
         partitions = 1;
         start(4, BucketOptions.defaults());
@@ -390,7 +391,7 @@ class RemovalRuleTest {
         responsive.removeAll(fallbacks);
         assertThat(objection(occasion, presence, seconds)).contains("acknowledged writes", "no response");
 
-        newcomers = fallbacks;
+        newcomers = List.of(MEMBER, fallbacks.get(0));
         assertThat(decide(occasion, presence, seconds).isPermitted()).isTrue();
     }
 
@@ -447,6 +448,23 @@ class RemovalRuleTest {
         assertThat(state.memberIds())
                 .filteredOn(node -> RegisterWitness.NONE.after(state, node).wasInEveryMajority())
                 .containsExactly(SELF);
+    }
+
+    @ParameterizedTest(name = "{0}, R = {1}, W = {2}")
+    @CsvSource({"SLOPPY, 3, 2, false", "SLOPPY, 2, 3, true", "STRICT, 2, 2, true"})
+    void a_silent_fallback_node_keeps_a_member_only_if_the_two_are_a_write_quorum(
+            Quorums quorums, int readQuorum, int writeQuorum, boolean isPermitted) {
+        partitions = 1;
+        start(
+                4,
+                BucketOptions.builder()
+                        .quorums(quorums)
+                        .readQuorum(readQuorum)
+                        .writeQuorum(writeQuorum)
+                        .build());
+        responsive.retainAll(state.ring().primaries(0, 3));
+
+        assertThat(decide(Occasion.ABSENCE, Presence.DEAD, 60).isPermitted()).isEqualTo(isPermitted);
     }
 
     private void start(int size, BucketOptions options) {
