@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.read.QuorumGet;
 import io.whorl.core.feature.scan.QuorumScan.ScanRange;
+import io.whorl.core.message.CrossZoneMessage.ZoneRead;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.ReplicaMessage;
@@ -16,6 +18,7 @@ import io.whorl.core.message.value.Mutation;
 import io.whorl.core.node.request.KeyRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Move;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
@@ -261,5 +264,18 @@ class HandoverCheckTest {
 
         assertThat(read.failure).isNotNull();
         assertThat(read.result).isNull();
+    }
+
+    @Test
+    void a_read_for_a_coordinator_in_another_zone_does_not_count_the_stopped_replica() {
+        start(1);
+        ReplicaId id = new ReplicaId(bucket.number(), move.partition());
+        RequestParameters params =
+                RequestParameters.ofReplicas(id, bucket, WorldNode.bytes(key), LOCAL, world.now() + WorldNode.TIMEOUT);
+        RecordingCallback<ZoneRead> read = new RecordingCallback<>();
+
+        QuorumGet.readZone(outgoing.node.shards().owning(move.partition()).context, params, read);
+
+        assertThat(await(read).failure).isNotNull();
     }
 }

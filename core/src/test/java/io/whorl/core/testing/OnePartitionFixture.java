@@ -3,6 +3,7 @@ package io.whorl.core.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ShardContext;
@@ -26,6 +27,7 @@ import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.DotSet;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** A base class for tests that script the cluster states and the messages of a cluster with a single partition. */
 public abstract class OnePartitionFixture {
@@ -38,6 +40,7 @@ public abstract class OnePartitionFixture {
 
     protected final TestWorld world = new TestWorld(1);
     protected int zones = 1;
+    protected UnaryOperator<Config> nodeOptions = config -> config;
 
     /** The nodes, in the order of the initial preference list. */
     protected List<WorldNode> nodes;
@@ -51,8 +54,8 @@ public abstract class OnePartitionFixture {
     protected void start(int count, BucketOptions... buckets) {
         for (int i = 0; i < count; i++) {
             String zone = zones == 1 ? "" : "z" + i % zones;
-            world.node(i).options =
-                    config -> config.with(NodeOptions.PARTITIONS, 1).with(NodeOptions.ZONE, zone);
+            world.node(i).options = config ->
+                    nodeOptions.apply(config).with(NodeOptions.PARTITIONS, 1).with(NodeOptions.ZONE, zone);
         }
         nodes = world.cluster(count);
         for (int i = 0; i < buckets.length; i++) {

@@ -8,17 +8,29 @@ import io.whorl.core.coordinate.TestPreferenceList;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.OrderMessage.SubtotalClaim;
+import io.whorl.core.message.OrderMessage.SubtotalGrant;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
 import io.whorl.core.message.value.Mutation;
+import io.whorl.core.replica.IncomingRecord;
+import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.KeyHash;
+import io.whorl.core.ring.Layout;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.spi.StorageEngine.PreviousShutdown;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
 import io.whorl.core.testing.WorldNode;
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.Dot;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import io.whorl.core.version.Subtotal;
 import java.util.List;
@@ -305,5 +317,44 @@ class AbandonedSubtotalsTest {
 
         assertExactWith(5);
         assertThat(world.count(SubtotalClaim.class)).isZero();
+    }
+
+    @Test
+    void a_move_ends_a_granted_claim() {
+        start(4);
+        WorldNode claimant = replicas.get(1);
+        world.holds = message -> message.is(SubtotalGrant.class);
+        add(claimant, 1);
+        world.release();
+        world.run(10);
+        Layout before = claimant.node.state().orElseThrow().layout();
+        nodes.stream()
+                .filter(node -> !replicas.contains(node))
+                .forEach(node -> node.change(new ClusterChange.Leave(node.id())));
+        world.until(() -> !claimant.node.state().orElseThrow().layout().equals(before));
+
+        add(claimant, 1);
+
+        assertExactWith(5);
+    }
+
+    @Test
+    void after_a_fold_a_reader_does_not_store_an_unknown_subtotal_of_an_ended_process() {
+        start(3);
+        add(replicas.get(1), 1);
+        byte[] key = WorldNode.bytes("k");
+        Dot lost = new Dot(new Actor(9, 0, ActorRole.REPLICA), 1);
+        Record record = new Record(List.of(new Sibling(lost, subtotals().get(0).value(), 1, 0)), DotSet.empty());
+        replicaOn(replicas.get(1)).receive(List.of(new IncomingRecord(key, record, DotSet.empty())));
+
+        assertThat(subtotals()).extracting(Sibling::dot).contains(lost);
+        assertThat(replicaOn(replicas.get(0)).current(key).has(lost)).isFalse();
+    }
+
+    private Replica replicaOn(WorldNode node) {
+        int partition = KeyHash.partition(
+                KeyHash.of(WorldNode.bytes("k")),
+                node.node.state().orElseThrow().ring().partitions());
+        return node.node.shards().owning(partition).context.replicas().get(new ReplicaId(visits.number(), partition));
     }
 }

@@ -106,4 +106,22 @@ class ForwardOutcomeTest extends OnePartitionFixture {
 
         assertThat(world.held.get(0).to()).isSameAs(coordinator);
     }
+
+    @Test
+    void an_update_does_not_fall_back_while_its_coordinator_may_only_be_paused() {
+        start(2, quorums(1, 1, 1));
+        WorldNode caller = nodes.get(1);
+        world.holds = message -> true;
+        caller.read(bucket, "k", 1);
+        world.run(1_700);
+        RecordingCallback<WriteResult> update = caller.write(bucket, "k", Mutation.update(KEY, NO_DOTS, NO_DOTS, 0), 0);
+        world.run(100);
+        assertThat(caller.storage.entries(Space.HINTS)).isEmpty();
+
+        world.holds = message -> false;
+        world.release();
+        world.until(update::isDone);
+        assertThat(update.failure).isNull();
+        assertThat(replica(nodes.get(0)).current(KEY).siblings()).hasSize(1);
+    }
 }

@@ -297,4 +297,17 @@ class UpdateAndDeleteTest extends KeyRaceFixture {
 
         assertValues();
     }
+
+    @Test
+    void an_update_that_a_full_disk_has_rolled_back_and_a_delete_has_fenced_is_not_replicated() {
+        start(BucketOptions.builder());
+        ReadResult seen = read(first, 2);
+        first.storage.full = true;
+
+        RecordingCallback<WriteResult> update = update("book+pen", seen);
+        first.write(bucket, KEY, Mutation.delete(), 0);
+
+        assertThat(await(update).failure).isNotNull();
+        assertThat(second.values(bucket, KEY, 1)).doesNotContain("book+pen");
+    }
 }

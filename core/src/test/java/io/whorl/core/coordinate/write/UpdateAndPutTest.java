@@ -272,4 +272,14 @@ class UpdateAndPutTest extends KeyRaceFixture {
 
         assertThat(third.values(bucket, KEY, 3)).contains("cup+pen");
     }
+
+    @Test
+    void a_put_whose_quorum_needed_a_fallback_node_removes_no_later_update() {
+        startEmpty(BucketOptions.builder(), 1);
+        world.cut(second, third);
+
+        release(List.of(updateThatMisses(() -> second.write(bucket, KEY, PUT, 0))));
+
+        assertThat(first.values(bucket, KEY, 3)).containsExactlyInAnyOrder("lamp", "book+pen");
+    }
 }

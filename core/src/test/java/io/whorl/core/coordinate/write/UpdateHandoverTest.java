@@ -227,4 +227,16 @@ class UpdateHandoverTest extends KeyRaceFixture {
 
         assertValues();
     }
+
+    @Test
+    void a_coordinator_claims_the_role_again_after_its_machine_was_suspended() {
+        start(BucketOptions.builder());
+        ReadResult seen = read(first, 2);
+        world.sent.clear();
+        first.clockOffset += 3_000;
+
+        release(List.of(update("book+pen", seen)));
+
+        assertThat(world.sent).anyMatch(message -> message.from() == first && message.is(Claim.class));
+    }
 }

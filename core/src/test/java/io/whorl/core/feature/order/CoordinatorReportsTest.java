@@ -4,23 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.message.OrderMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.testing.OnePartitionFixture;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
-import org.junit.jupiter.api.BeforeEach;
+import io.whorl.core.version.HybridTimestamp;
 import org.junit.jupiter.api.Test;
 
-/** Tests the reports for which the delete of a counter waits, after it has reached its quorum. */
+/** Tests the reports for which a put or a delete waits, after it has reached its quorum. */
 class CoordinatorReportsTest extends OnePartitionFixture {
-    @BeforeEach
-    void begin() {
-        start(3, BucketOptions.builder().counters().build());
-    }
-
     @Test
     void a_delete_is_sent_to_a_replica_that_connects_before_the_quorum() {
+        start(3, BucketOptions.builder().counters().build());
         WorldNode coordinator = nodes.get(0);
         WorldNode late = nodes.get(2);
         world.cut(coordinator, late);
@@ -36,5 +33,66 @@ class CoordinatorReportsTest extends OnePartitionFixture {
         assertThat(delete.failure).isNull();
         assertThat(world.sent)
                 .anyMatch(message -> message.from() == late && message.is(ReplicaMessage.Acknowledge.class));
+    }
+
+    @Test
+    void no_claim_is_granted_while_a_delete_waits_for_a_slow_replica() {
+        start(3, BucketOptions.builder().counters().build());
+        WorldNode coordinator = nodes.get(0);
+        holdWritesTo(nodes.get(2));
+        RecordingCallback<WriteResult> delete = coordinator.write(bucket, "k", Mutation.delete(), 0);
+        // The replica answers reads, so it is not presumed down.
+        for (int i = 0; i < 30; i++) {
+            coordinator.read(bucket, "other", 3);
+            world.run(100);
+        }
+        OrderMessage.Claim claim = new OrderMessage.Claim(1, replicaId(), bucket.fingerprint(), 1, false);
+
+        send(coordinator, claim);
+        assertWaitsUntilReleased(delete);
+        send(coordinator, claim);
+
+        assertThat(sent(OrderMessage.ClaimResponse.class))
+                .extracting(OrderMessage.ClaimResponse::granted)
+                .containsExactly(false, true);
+    }
+
+    @Test
+    void just_after_a_slot_change_a_delete_waits_for_every_replica() {
+        changeSlots();
+        holdWritesTo(nodes.get(2));
+
+        assertWaitsUntilReleased(nodes.get(1).write(bucket, "k", Mutation.delete(), 0));
+    }
+
+    @Test
+    void a_put_that_has_met_a_newer_value_waits_although_its_node_knows_of_no_update() {
+        changeSlots();
+        holdWritesTo(nodes.get(2));
+        long later = shard(nodes.get(0)).lane().wallMillis() + 1_000;
+        replica(nodes.get(0)).write(KEY, PUT, HybridTimestamp.of(later, 0));
+
+        assertWaitsUntilReleased(nodes.get(1).write(bucket, "k", PUT, 0));
+    }
+
+    private void changeSlots() {
+        start(4, BucketOptions.defaults());
+        deliverOnly(ReplicaMessage.class);
+        beginLeave();
+        nodes.forEach(this::inform);
+    }
+
+    private void holdWritesTo(WorldNode node) {
+        world.holds = message -> message.to() == node && message.is(ReplicaMessage.Replicate.class);
+    }
+
+    private void assertWaitsUntilReleased(RecordingCallback<WriteResult> write) {
+        world.run(5);
+        assertThat(write.isDone()).isFalse();
+
+        world.holds = message -> false;
+        world.release();
+        world.until(write::isDone);
+        assertThat(write.failure).isNull();
     }
 }

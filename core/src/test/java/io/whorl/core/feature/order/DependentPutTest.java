@@ -3,6 +3,7 @@ package io.whorl.core.feature.order;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.Conflicts;
 import io.whorl.api.Outcome;
 import io.whorl.core.coordinate.ForwardOrigin;
 import io.whorl.core.coordinate.RequestParameters;
@@ -17,12 +18,18 @@ import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.message.value.Mutation.TouchMutation;
 import io.whorl.core.node.request.KeyRequest.WriteRequest;
+import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.replica.QuorumRecord;
+import io.whorl.core.replica.Replica;
 import io.whorl.core.testing.OnePartitionFixture;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.Dot;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Record;
+import io.whorl.core.version.Sibling;
 import io.whorl.core.version.Subtotal;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -129,6 +136,86 @@ class DependentPutTest extends OnePartitionFixture {
         nodes.get(0).start();
         world.run(10);
         assertThat(priorRead(params()).isClockKnown()).isFalse();
+    }
+
+    @Test
+    void a_reported_record_is_stored_only_with_its_values_and_while_no_actor_is_frozen() {
+        start(3, BucketOptions.defaults());
+        write(PUT);
+        Record reported = replica(nodes.get(0)).current(KEY);
+        DependentPut earlier = newPut();
+        assertThat(earlier.mayStore(reported)).isTrue();
+        assertThat(earlier.mayStore(reported.withheld())).isFalse();
+
+        freeze();
+        inform(nodes.get(0));
+        assertThat(earlier.mayStore(reported)).isFalse();
+        assertThat(newPut().mayStore(reported)).isFalse();
+    }
+
+    @Test
+    void a_withdrawn_touch_spares_another_value_with_the_same_timestamp() {
+        start(3, BucketOptions.builder().conflicts(Conflicts.SIBLINGS).build());
+        deliverOnly(ReplicaMessage.class, OrderMessage.class);
+        long expiry = nodes.get(0).node.clock().upper() + 60_000;
+        Replica own = replica(nodes.get(0));
+        Replica peer = replica(nodes.get(1));
+        Dot other = own.write(KEY, PUT.withExpiry(expiry), 1).dot();
+        peer.write(KEY, PUT.withExpiry(expiry), 1);
+        Sibling touched = peer.current(KEY).siblings().get(0);
+        own.receive(List.of(new IncomingRecord(KEY, peer.current(KEY), peer.seen())));
+        world.holds = message -> message.is(ReplicaMessage.Replicate.class);
+        RecordingCallback<WriteResult> touch = nodes.get(0)
+                .write(bucket, "k", Mutation.touch(touched, own.current(KEY).siblings(), own.seen(), expiry + 1), 3);
+        world.until(() -> !world.held.isEmpty());
+
+        peer.write(KEY, Mutation.delete(), 2);
+        world.holds = message -> false;
+        world.release();
+        world.until(touch::isDone);
+
+        assertThat(own.current(KEY).siblingDots()).isEqualTo(DotSet.of(other));
+    }
+
+    @Test
+    void a_total_waits_for_the_rest_of_a_delete() {
+        RecordingCallback<WriteResult> add = addToPartlyDeletedCounter();
+
+        replica(nodes.get(0)).write(KEY, Mutation.delete(), 1);
+        world.until(add::isDone);
+
+        assertThat(add.result.total()).isOne();
+    }
+
+    @Test
+    void an_add_reads_again_if_actors_were_frozen_while_it_waited() {
+        RecordingCallback<WriteResult> add = addToPartlyDeletedCounter();
+        world.sent.clear();
+
+        freeze();
+        nodes.forEach(this::inform);
+        replica(nodes.get(0)).write(KEY, Mutation.delete(), 1);
+        world.until(add::isDone);
+
+        assertThat(sent(ReplicaMessage.Read.class)).isNotEmpty();
+        assertThat(add.result.total()).isOne();
+    }
+
+    private RecordingCallback<WriteResult> addToPartlyDeletedCounter() {
+        addOnLastNodeOnly();
+        write(TOTAL);
+        Dot subtotal = replica(nodes.get(2)).lastOwnDot().orElseThrow();
+        replica(nodes.get(0)).write(KEY, Mutation.delete(DotSet.of(subtotal)), 1);
+        RecordingCallback<WriteResult> add = nodes.get(0).write(bucket, "k", TOTAL, 0);
+        world.run(20);
+        return add;
+    }
+
+    private DependentPut newPut() {
+        WorldNode node = nodes.get(0);
+        Mutation update = Mutation.update(KEY, NO_DOTS, NO_DOTS, 0);
+        return new ConditionalPut(
+                new UpdateOrder(shard(node)), replica(node), params(), update, null, new RecordingCallback<>());
     }
 
     private QuorumRecord priorRead(RequestParameters params) {

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.WriteResult;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.KeyedMutation;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.testing.OnePartitionFixture;
 import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.DotSetCodec;
 import io.whorl.core.version.HybridTimestamp;
 import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.core.version.Sibling;
@@ -105,5 +108,24 @@ class WriteDispatcherTest extends OnePartitionFixture {
 
         assertThat(call(caller, isBatch ? batch() : write(PUT), 1).result.timestamp())
                 .isGreaterThan(returned);
+    }
+
+    @Test
+    void a_decoded_context_with_a_retirement_mark_spares_the_values_of_other_actors() {
+        start(3, BucketOptions.defaults());
+        Sibling unread = stored(write(PUT));
+        deliverOnly(ReplicaMessage.class);
+        freeze();
+        apply(new ClusterChange.RetireIncarnations(state.epoch()));
+        nodes.forEach(this::inform);
+        RetiredIncarnations retired = state.retirement().retired();
+        DotSet context = DotSetCodec.decode(DotSetCodec.encode(DotSet.ofRetired(retired.latestNumber(), retired)));
+
+        stored(write(Mutation.put(KEY, context, 0)));
+
+        assertThat(replica(nodes.get(0)).current(KEY).siblings())
+                .extracting(Sibling::dot)
+                .hasSize(2)
+                .contains(unread.dot());
     }
 }
