@@ -25,8 +25,8 @@ final class RebuildMonitor {
     private static final Logger LOG = LoggerFactory.getLogger(RebuildMonitor.class);
     private static final Backoff POLL_BACKOFF = Backoff.ofMillis(10, 250);
     /**
-     * How long to wait without progress while a member is unreachable. If the rebuild needs that member, it could stall
-     * for days.
+     * How long to wait without progress while a member other than a predecessor is unreachable. If the rebuild needs that
+     * member, it could stall for days.
      */
     static final long STALL_TIMEOUT_NANOS = 5_000_000_000L;
 
@@ -105,8 +105,10 @@ final class RebuildMonitor {
                     node.id(),
                     slotsLeft);
         }
-        if (node.areAllMembersReachable(state)) {
-            progressAt = now; // A large slot takes long, and a moment's outage must not end the wait for it.
+        // A large slot or a slow agreement takes long, and a moment's outage must not end the wait for it.
+        if (state.unremovedIds().stream()
+                .allMatch(member -> node.isReachable(member) || predecessors.contains(member))) {
+            progressAt = now;
         }
         boolean stuck = now - progressAt >= STALL_TIMEOUT_NANOS;
         if (stuck || now - deadline >= 0) {

@@ -245,10 +245,16 @@ class EphemeralSafeguardsTest {
         });
     }
 
-    @Test
-    void a_node_without_a_directory_is_not_ready_while_its_predecessor_is_closing() {
+    @ParameterizedTest(name = "the removal takes {0} s")
+    @ValueSource(ints = {0, 10})
+    void a_node_without_a_directory_is_not_ready_before_its_closing_predecessor_is_removed(int seconds) {
         VirtualTime.run(world -> {
-            start(world, 3, config -> config.with(NodeOptions.EPHEMERAL, false).with(NodeOptions.PERSISTENT, false));
+            start(
+                    world,
+                    3,
+                    config -> config.with(NodeOptions.EPHEMERAL, false)
+                            .with(NodeOptions.PERSISTENT, false)
+                            .with(HostOptions.START_TIMEOUT, Duration.ofMinutes(2)));
             SimulatedHost predecessor = platform.oldest();
             AtomicBoolean isAdmitting = new AtomicBoolean();
             cluster.network().holdMessages((sender, message) -> {
@@ -262,6 +268,13 @@ class EphemeralSafeguardsTest {
             world.await("the admission is proposed", isAdmitting::get);
 
             platform.terminate(predecessor, Duration.ofMinutes(1));
+            world.spawn("slow voters", () -> {
+                platform.awaitTerminated();
+                long until = world.now() + Duration.ofSeconds(seconds).toNanos();
+                cluster.network()
+                        .holdMessages((sender, message) ->
+                                message instanceof AgreementMessage ? Math.max(0, until - world.now()) : 0);
+            });
             cluster.node(successor.index()).awaitReady();
 
             assertThat(state().removed()).containsExactly(predecessor.id());
