@@ -464,6 +464,21 @@ class BootstrapElectionTest {
         assertThat(nodes.get(2).node.state()).isEqualTo(nodes.get(0).node.state());
     }
 
+    @Test
+    void a_node_does_not_bootstrap_again_while_it_syncs_its_first_state() {
+        WorldNode node = world.node(0);
+        node.storage.holdsSyncs = true;
+        node.start();
+
+        for (int sync = 0; sync < 5; sync++) {
+            node.storage.finishSyncs();
+            world.run(1_000);
+        }
+
+        assertThat(node.stopReason).isNull();
+        assertThat(node.ready).isTrue();
+    }
+
     private List<WorldNode> three() {
         List<WorldNode> nodes = List.of(world.node(0), world.node(1), world.node(2));
         nodes.forEach(node -> node.contacts(nodes.get(0), nodes.get(1), nodes.get(2)));

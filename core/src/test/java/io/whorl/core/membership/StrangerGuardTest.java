@@ -237,8 +237,8 @@ class StrangerGuardTest {
     @ParameterizedTest(name = "with contact point {0}")
     @ValueSource(ints = {0, 2})
     void a_node_does_not_ask_a_stranger_that_has_dialed_in(int contactPoint) {
-        start(0, 2, contactPoint);
-        start(1, 2, 2, 0);
+        start(0, 3, contactPoint);
+        start(1, 3, 2, 0);
 
         assertThat(world.sent)
                 .filteredOn(message -> message.is(ClusterMessage.DiscoverCluster.class))

@@ -3,7 +3,9 @@ package io.whorl.core.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.NodeEvent;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.RebalanceProgress;
 import io.whorl.core.testing.TestWorld;
@@ -67,6 +69,23 @@ class SuccessorOfPairTest {
     void a_node_of_another_zone_is_no_successor() {
         zones = List.of("a", "b", "a");
         startPair();
+
+        assertThat(afterCrashAndAdmission().removed()).isEmpty();
+    }
+
+    @Test
+    void the_member_stays_if_a_change_ahead_of_its_removal_gives_it_a_last_replica() {
+        startPair();
+        second.kill();
+        world.until(() -> first.events.stream().anyMatch(NodeEvent.MemberSuspected.class::isInstance));
+        first.storage.holdsSyncs = true;
+        first.change(new ClusterChange.CreateBucket(
+                "single", BucketOptions.builder().replicas(1).build()));
+        world.run(10);
+        world.lane().schedule(1_000 * TestWorld.MILLISECOND, () -> {
+            first.storage.holdsSyncs = false;
+            first.storage.finishSyncs();
+        });
 
         assertThat(afterCrashAndAdmission().removed()).isEmpty();
     }

@@ -17,7 +17,9 @@ import io.whorl.storage.HeapStorageEngine;
 import io.whorl.storage.TestDatabase;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import io.whorl.storage.directory.FreeSpaceGuard;
+import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -41,6 +43,7 @@ class DamagedTablesTest {
     private DamagedTables damaged;
     private DamageMarker marker;
     private OfflineWork beforeRepair = () -> {};
+    private boolean isDiskFull;
 
     @BeforeEach
     void open(@TempDir Path directory) throws RocksDBException {
@@ -49,7 +52,7 @@ class DamagedTablesTest {
         damaged = new DamagedTables(
                 directory,
                 database.rocks(),
-                new FreeSpaceGuard(directory, 0),
+                new FreeSpaceGuard(volumeOf(directory), 0),
                 loss,
                 replicas,
                 new LossFence(),
@@ -209,6 +212,35 @@ class DamagedTablesTest {
         assertThat(unnoticed).exists();
         assertThat(unnoticed.getParent().resolveSibling("REPAIR-COPY")).doesNotExist();
         assertThat(damaged.ledger().delaysSalvage(SECOND)).isTrue();
+    }
+
+    @Test
+    void a_repair_waits_until_there_is_space_for_its_copy() throws Exception {
+        damaged.ledger().setReplaceable(false);
+        Path table = damagedTable(Space.RECORDS, key(1));
+
+        isDiskFull = true;
+        check(table);
+        assertThat(table).exists();
+
+        isDiskFull = false;
+        damaged.check();
+        assertThat(table).doesNotExist();
+    }
+
+    /** Returns the directory as a path whose free space depends on {@link #isDiskFull}. */
+    private Path volumeOf(Path directory) {
+        File volume = new File(directory.toString()) {
+            @Override
+            public long getUsableSpace() {
+                return isDiskFull ? 1 : super.getUsableSpace();
+            }
+        };
+        return (Path) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Path.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("toFile") ? volume : method.invoke(directory, arguments));
     }
 
     private Path damagedTable(Space space, byte[] key) throws IOException, RocksDBException {

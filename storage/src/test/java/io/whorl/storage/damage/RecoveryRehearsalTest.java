@@ -10,17 +10,26 @@ import io.whorl.storage.HeapStorageEngine;
 import io.whorl.storage.TestDatabase;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DurableMarker;
+import io.whorl.storage.files.RocksNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Tests damage to the part of the log that was not synced. A running node must not lose those writes unnoticed. */
+/** Tests damage that RocksDB overlooks when it opens a database, such as in the part of the log that was not synced. */
 class RecoveryRehearsalTest {
     private TestDatabase database;
     private RepairableDatabase rocks;
@@ -72,6 +81,38 @@ class RecoveryRehearsalTest {
                 .isInstanceOfSatisfying(
                         RocksDBException.class,
                         error -> assertThat(TableFile.isCorruption(error)).isTrue());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_short_or_missing_table_is_found_although_it_is_not_opened_in_advance(boolean isParanoid) throws Exception {
+        rocks.db()
+                .setOptions(
+                        rocks.family(Space.RECORDS),
+                        MutableColumnFamilyOptions.builder()
+                                .setDisableAutoCompactions(true)
+                                .build());
+        Path oldest = database.writeTable(Space.RECORDS, new byte[1]);
+        for (int i = 0; i < 3; i++) {
+            database.writeTable(Space.RECORDS, new byte[1]);
+        }
+        database.close();
+
+        if (isParanoid) {
+            Files.write(oldest, new byte[1]);
+        } else {
+            Files.delete(oldest);
+        }
+
+        // With this limit, RocksDB opens the two newest tables in advance.
+        try (DBOptions options = new DBOptions().setMaxOpenFiles(20).setParanoidChecks(isParanoid);
+                ColumnFamilyOptions defaults = new ColumnFamilyOptions()) {
+            List<ColumnFamilyDescriptor> families = List.of(
+                    new ColumnFamilyDescriptor(RocksDB.DEFAULT_COLUMN_FAMILY, defaults),
+                    new ColumnFamilyDescriptor(RocksNames.familyName(Space.RECORDS), defaults));
+            assertThatThrownBy(() -> RecoveryRehearsal.run(rocks.database(), 0, options, families))
+                    .hasMessageContaining(oldest.getFileName() + " is missing, or shorter");
+        }
     }
 
     private static Path logIn(Path directory) throws IOException {

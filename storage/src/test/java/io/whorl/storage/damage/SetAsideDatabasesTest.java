@@ -2,6 +2,7 @@ package io.whorl.storage.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.support.SymbolicLinks;
@@ -10,6 +11,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SetAsideDatabasesTest {
 
@@ -119,6 +122,28 @@ class SetAsideDatabasesTest {
 
         assertThat(new SetAsideDatabases(new DataDirectory(directory)).databases())
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void every_change_is_durable_before_a_database_moves_and_before_the_call_returns(
+            boolean isLinked, @TempDir Path root) throws IOException {
+        assumeTrue(root.getFileSystem().supportedFileAttributeViews().contains("posix"), "directories can be synced");
+        DataDirectory data = withDatabase(root.resolve("data"));
+        if (isLinked) {
+            SymbolicLinks.create(data.database(), Files.move(data.database(), root.resolve("db")));
+        }
+        Files.createFile(data.durableMarker());
+        Files.createDirectory(data.repairCopy());
+        DirectorySyncChecker checker = new DirectorySyncChecker();
+        SetAsideDatabases setAside = new SetAsideDatabases(new DataDirectory(checker.wrap(data.path())));
+
+        setAside.replaceWithCopy();
+        checker.assertAllSynced();
+
+        setAside.setAside();
+        checker.assertAllSynced();
+        assertThat(setAside.databases()).hasSize(2);
     }
 
     private static DataDirectory withDatabase(Path directory) throws IOException {

@@ -17,6 +17,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.config.Config;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.internal.HostOptions;
@@ -193,5 +194,10 @@ class EmbeddedNodeTest {
                     .isTrue();
         }
         assertThat(stopped().kind()).isEqualTo(StopReason.Kind.FAILED);
+    }
+
+    @Test
+    void a_node_reports_to_its_engine_which_replicas_the_peers_can_restore() {
+        assertThat(engine.restorable()).isNotNull().rejects(new ReplicaId(1, 0));
     }
 }

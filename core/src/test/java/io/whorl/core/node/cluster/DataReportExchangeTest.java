@@ -10,7 +10,7 @@ import io.whorl.core.testing.WorldNode;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests how often a node that is being written to reads its records to count them. */
+/** Tests a node's report on its own data, and how often the node reads its records to count them. */
 class DataReportExchangeTest {
     private static final int COUNTS = 32;
 
@@ -26,6 +26,12 @@ class DataReportExchangeTest {
     @Test
     void a_bucket_whose_count_is_an_estimate_is_counted_rarely() {
         assertThat(countsThatReadRecords(StoredSize.MAX_COUNTED_RECORDS + 100)).isBetween(1, COUNTS / 8);
+    }
+
+    /** Otherwise, the check for a safe stop would not wait to learn of the node's own hints and incomplete replicas. */
+    @Test
+    void a_node_expects_a_report_from_itself_although_no_handshake_shows_its_version() {
+        assertThat(node.node.dataReports().canReport(node.id())).isTrue();
     }
 
     private int countsThatReadRecords(int keys) {

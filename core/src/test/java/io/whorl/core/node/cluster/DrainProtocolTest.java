@@ -6,6 +6,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.NodeEvent;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.ClusterMessage;
+import io.whorl.core.message.Envelope;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.message.value.RejectionReason;
@@ -172,5 +173,51 @@ class DrainProtocolTest {
         world.loses = sent -> sent.from() == nodes.get(2) || sent.to() == nodes.get(2);
         drain(nodes.get(0));
         world.until(() -> drained[0]);
+    }
+
+    @Test
+    void a_write_that_arrives_after_its_sender_has_released_the_node_is_rejected_and_succeeds_elsewhere() {
+        List<WorldNode> nodes = world.cluster(5);
+        WorldNode closing = nodes.get(4);
+        BucketDefinition bucket = nodes.get(0).bucket("b", BucketOptions.defaults());
+        world.run(100);
+        world.loses = sent -> sent.is(ClusterMessage.Goodbye.class);
+        drain(closing);
+        closing.receive(nodes.get(0), new Envelope(0, 0, new ClusterMessage.GoodbyeAck()));
+        world.run(10);
+
+        awaitSuccess(writes(nodes.get(0), bucket, 40));
+
+        assertThat(drained[0]).isFalse();
+        assertThat(world.sent)
+                .anyMatch(sent -> sent.to() == closing && sent.is(ReplicaMessage.ForwardRequest.class))
+                .noneMatch(sent -> sent.from() == closing && sent.is(ReplicaMessage.ForwardDone.class));
+    }
+
+    @Test
+    void draining_waits_for_a_slow_write_from_a_version_without_goodbyes() {
+        world.node(0).supportsGoodbye = false;
+        List<WorldNode> nodes = world.cluster(5);
+        WorldNode closing = nodes.get(4);
+        BucketDefinition bucket = nodes.get(0).bucket("b", BucketOptions.defaults());
+        world.run(100);
+        world.holds = sent ->
+                sent.to() == closing && sent.is(ReplicaMessage.class) && !sent.is(ReplicaMessage.ForwardRequest.class);
+        List<RecordingCallback<WriteResult>> writes = writes(nodes.get(0), bucket, 40);
+        world.run(10);
+
+        drain(closing);
+        world.run(4_000);
+        assertThat(drained[0]).isFalse();
+
+        world.holds = sent -> false;
+        world.release();
+        world.until(() -> drained[0]);
+        awaitSuccess(writes);
+    }
+
+    private void awaitSuccess(List<RecordingCallback<WriteResult>> writes) {
+        writes.forEach(write -> world.until(write::isDone));
+        assertThat(writes).extracting(write -> write.failure).containsOnlyNulls();
     }
 }

@@ -11,9 +11,12 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.HealthMark;
 import io.whorl.core.store.layout.ReplicaHealth;
 import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.records.StoredRecords;
 import io.whorl.core.testing.TestStorage;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
@@ -79,6 +82,21 @@ class HealthTrackerTest {
         }
 
         assertThat(storage.get(Space.META, ReplicaKeys.origin(ID))).isNull();
+    }
+
+    @Test
+    void a_salvage_stores_nothing_while_the_contexts_of_its_ranges_await_a_repair() {
+        ReplicaSalvager salvager = new ReplicaSalvager(
+                ID,
+                storage,
+                new StoredRecords(ID, storage, PlantedBugs.NONE),
+                HealthMark.unreadable("damage"),
+                PlantedBugs.NONE);
+        int batches = storage.batches();
+        storage.readFailure = StorageException.repairable("a block is damaged", null);
+
+        assertThatThrownBy(() -> salvager.step(1)).isSameAs(storage.readFailure);
+        assertThat(storage.batches()).isEqualTo(batches);
     }
 
     private Replica open(long incarnation) {
