@@ -111,6 +111,8 @@
     <!-- For long computations: C2 with less inlining. With default inlining, JIT compilation takes half of the CPU time
          of 30 simulated seeds. -->
     <whorl.jit.frugal>-XX:FreqInlineSize=50 -XX:InlineSmallCode=400 -XX:MaxInlineLevel=5</whorl.jit.frugal>
+    <!-- For core, which has many slow tests that are CPU-bound. -->
+    <whorl.test.jit.core>${whorl.jit.frugal}</whorl.test.jit.core>
     <!-- For src/test, whose CPU-bound tests are all tagged "background". -->
     <whorl.test.jit.suites>${whorl.jit.frugal}</whorl.test.jit.suites>
     <!-- mvn verify -Djacoco.skip=false measures coverage. -->
@@ -1036,6 +1038,22 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+
+    <!-- Without -Dtests=all, no module's tests run long enough for C2 to pay off. -->
+    <profile>
+      <id>quick-tests</id>
+      <activation>
+        <property>
+          <name>!tests</name>
+        </property>
+      </activation>
+      <properties>
+        <whorl.test.jit.core>-XX:TieredStopAtLevel=1</whorl.test.jit.core>
+        <whorl.test.jit.suites>-XX:TieredStopAtLevel=1</whorl.test.jit.suites>
+        <!-- src/test is the last module, and would leave a core idle. -->
+        <whorl.test.forks.suites>2</whorl.test.forks.suites>
+      </properties>
     </profile>
 
     <!-- Settings for the tests tagged "background". .ci/run starts them at the lowest priority, so they may get little

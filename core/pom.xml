@@ -19,8 +19,7 @@
     <whorl.module.name>io.whorl.core</whorl.module.name>
     <whorl.test.forks>${whorl.test.forks.computing}</whorl.test.forks>
     <groups>${whorl.test.groups.portable}</groups>
-    <!-- Many slow tests are CPU-bound: they need C2. -->
-    <whorl.test.jit>${whorl.jit.frugal}</whorl.test.jit>
+    <whorl.test.jit>${whorl.test.jit.core}</whorl.test.jit>
   </properties>
 
   <dependencies>
