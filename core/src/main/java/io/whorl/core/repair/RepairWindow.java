@@ -39,11 +39,22 @@ final class RepairWindow {
         if (window.restartIfIdle(now)) {
             recordSizes.clear();
         }
+        if (exchange.mayBeCopied() && awaitsRecordSize(exchange.replica().id().bucket())) {
+            return 0;
+        }
         long records = exchange.expectedRecords();
         long expected = Math.max(MIN_SHARE_BYTES, records * recordBytes(exchange));
         // A large transfer does not fill the last gap, which would split it into ever smaller messages.
         long worthwhile = Math.min(expected, Math.max(MIN_WINDOW_BYTES, recordBytes(exchange)));
         return window.admits(worthwhile) ? (int) Math.min(window.freeBytes(), 2 * expected) : 0;
+    }
+
+    /**
+     * Returns true while the first request for a bucket is in flight. The copies of other buckets may have opened the window wide,
+     * but each pull for this one could bring a record that is larger than the whole window.
+     */
+    private boolean awaitsRecordSize(long bucket) {
+        return !recordSizes.containsKey(bucket) && shares.keySet().stream().anyMatch(id -> id.bucket() == bucket);
     }
 
     /** Returns the bytes for which an admitted pull may ask if it lists this many replicas. Their sizes vary, so there is room to spare. */
@@ -96,8 +107,11 @@ final class RepairWindow {
         long bytes = RecordSizes.ofCopies(copies);
         onResponse(exchange, bytes, 0, now);
         copyBytes = Math.max(bytes / copies.size(), copyBytes / 2);
-        copies.forEach(
-                copy -> recordSize(copy.replica(), RecordSizes.ofCopy(copy), PartitionCopies.countRecords(copy)));
+        for (TransferMessage.StreamResponse copy : copies) {
+            recordSize(copy.replica(), RecordSizes.ofCopy(copy), PartitionCopies.countRecords(copy));
+            // An emptied bucket gets the default size, or its replicas would be copied one at a time.
+            recordSizes.putIfAbsent(copy.replica().bucket(), (long) MIN_WINDOW_BYTES);
+        }
     }
 
     private void recordSize(ReplicaId id, long bytes, long records) {
