@@ -180,4 +180,40 @@ class BuilderSettingsTest {
                 .isThrownBy(() -> builder.contactPoints(","))
                 .withMessageContaining("is not host:port");
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_settings_that_decide_how_long_data_lasts_reach_their_own_options(boolean isEphemeral) {
+        Config config = read(Map.of(
+                "WHORL_DATA",
+                "shop",
+                "WHORL_EPHEMERAL",
+                isEphemeral,
+                "WHORL_LEAVE_TIMEOUT",
+                "90s",
+                "WHORL_START_TIMEOUT",
+                "80s",
+                "WHORL_EXCLUDE_AFTER",
+                "2h"));
+
+        assertThat(config.get(HostOptions.DATA_DIRECTORY)).hasFileName("shop");
+        assertThat(config.get(NodeOptions.EPHEMERAL)).isEqualTo(isEphemeral);
+        assertThat(config.get(HostOptions.LEAVE_TIMEOUT)).hasSeconds(90);
+        assertThat(config.get(NodeOptions.EXCLUDE_AFTER)).hasHours(2);
+        assertThat(config.find(NodeOptions.REMOVE_AFTER)).isEmpty();
+        assertThat(HostOptions.withDerivedOptions(config, new Address("a", 1)).get(NodeOptions.MAX_OPTIONAL_WAIT))
+                .as("how long a seed without data may wait for its cluster")
+                .hasSeconds(40);
+    }
+
+    @Test
+    void tls_accepts_no_plain_connection_by_default_and_an_access_file_is_not_ignored() {
+        assertThat(read(Map.of("WHORL_LISTEN", "a:1", "WHORL_TLS", "a.pem"))
+                        .get(HostOptions.TLS)
+                        .acceptingPlain())
+                .isFalse();
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> read(Map.of("WHORL_ACCESS", "rights")))
+                .withMessageStartingWith("access");
+    }
 }

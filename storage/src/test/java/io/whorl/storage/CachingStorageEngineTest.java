@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
+import io.whorl.core.spi.StorageEngine.Cursor;
+import io.whorl.core.spi.StorageEngine.SyncCallback;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
@@ -45,6 +47,14 @@ class CachingStorageEngineTest {
         @Override
         protected StorageEngine open() {
             return new CachingStorageEngine(new HeapStorageEngine(), CACHE_BYTES, 1);
+        }
+    }
+
+    @Test
+    void the_underlying_engine_receives_the_consent_to_a_loss(@TempDir Path directory) {
+        StorageEngine rocks = RocksStorageEngine.open(directory, RocksOptions.defaults());
+        try (StorageEngine engine = new CachingStorageEngine(rocks, CACHE_BYTES, 1)) {
+            assertThat(engine.lossConsent()).isSameAs(rocks.lossConsent());
         }
     }
 

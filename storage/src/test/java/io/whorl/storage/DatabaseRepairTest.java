@@ -579,6 +579,9 @@ class DatabaseRepairTest {
             assertThat(engine.hasSpace()).isFalse();
             assertThatThrownBy(() -> engine.apply(new WriteBatch().put(space, key(1), value(1, NEW))))
                     .hasMessageContaining("have to be repaired first");
+            byte[] clusterState = "cluster".getBytes(StandardCharsets.US_ASCII);
+            engine.apply(new WriteBatch().put(Space.META, clusterState, new byte[] {1}));
+            assertThat(engine.get(Space.META, clusterState)).containsExactly(1);
         }
         Files.write(file, beforeFlip);
         try (StorageEngine engine = openDamaged()) {

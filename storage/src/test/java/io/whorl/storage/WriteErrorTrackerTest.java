@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
@@ -27,5 +28,17 @@ class WriteErrorTrackerTest {
         } finally {
             database.close();
         }
+    }
+
+    @Test
+    void neither_a_stall_nor_a_full_disk_hides_a_broken_disk() {
+        WriteErrorTracker tracker = new WriteErrorTracker(false);
+        RocksDBException broken = new RocksDBException("Input/output error");
+        tracker.onFailure(new RocksDBException("No space left on device"));
+        assertThat(tracker.onFailure(broken)).isSameAs(broken);
+
+        tracker.onFailure(new RocksDBException(new Status(Status.Code.Incomplete, Status.SubCode.None, "stall")));
+        assertThat(tracker.onFailure(new RocksDBException("Writer has previous error.")))
+                .isSameAs(broken);
     }
 }

@@ -2,18 +2,21 @@ package io.whorl.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.WhorlClient;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.world.SimulatedHost;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests a client that makes no call while the only instance, which is also its only contact point, is replaced. */
+/** Tests a client that makes no call while its cluster changes. The only instance is also its only contact point. */
 class IdleClientTest {
     @ParameterizedTest(name = "{0} replacements")
     @ValueSource(ints = {1, 2})
@@ -44,6 +47,25 @@ class IdleClientTest {
             }
 
             assertThat(carts.get("alice")).contains("book");
+        });
+    }
+
+    @Test
+    void opens_the_current_bucket_of_a_name() {
+        VirtualTime.run(world -> {
+            SimulatedCluster cluster = world.cluster("shop")
+                    .nodes(1)
+                    .options(config -> config.with(NodeOptions.PARTITIONS, 1))
+                    .start();
+            WhorlClient client = world.home().connect(cluster);
+            client.bucket("carts", Codec.utf8(), Codec.utf8()).put("bob", "pen");
+            world.sleep(Duration.ofSeconds(1));
+            cluster.node(0).dropBucket("carts");
+            cluster.node(0).bucket("carts", Codec.utf8(), Codec.utf8()).put("alice", "book");
+
+            Bucket<String, String> carts = client.bucket("carts", Codec.utf8(), Codec.utf8());
+            assertThat(carts.get("alice")).contains("book");
+            assertThat(carts.get("bob")).isEmpty();
         });
     }
 }

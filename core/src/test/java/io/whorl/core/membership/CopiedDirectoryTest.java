@@ -141,6 +141,15 @@ class CopiedDirectoryTest {
         assertUntouched();
     }
 
+    @Test
+    void a_copy_has_ended_by_the_time_that_its_start_fails() {
+        WorldNode copy = copy(1, originals);
+        copy.start();
+        world.until(() -> copy.startFailure != null);
+
+        assertThat(copy.node.monitor().phase().hasEnded()).isTrue();
+    }
+
     private List<WorldNode> copies(int count) {
         List<WorldNode> copies = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -58,4 +58,11 @@ class DamageLedgerTest {
         ledger.setRestorable(SECOND::equals);
         assertThat(ledger.delaysSalvage(FIRST)).isTrue();
     }
+
+    @Test
+    void the_consent_is_wanted_as_soon_as_a_file_is_examined() {
+        ledger.pending.add("000004.sst");
+
+        assertThat(ledger.isWanted()).isTrue();
+    }
 }

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.HealthMark;
 import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,5 +48,18 @@ class LossFenceTest {
 
         fence.onApplied(List.of(LossFence.quarantine(FENCED, "noticed")));
         assertThat(fence.replicas()).isEmpty();
+    }
+
+    @Test
+    void the_progress_of_an_earlier_salvage_lifts_no_fence() {
+        HealthMark start = HealthMark.unreadable("earlier damage");
+        WriteBatch batch = new WriteBatch();
+        for (HealthMark mark : List.of(start.advanceTo(new byte[1]), start.advanceTo(HealthMark.Stage.DOTS))) {
+            batch.put(Space.META, ReplicaKeys.health(FENCED), StoredValueCodec.sealHealth(mark));
+        }
+
+        fence.onApplied(batch.changes());
+
+        assertThat(fence.replicas()).containsExactly(FENCED);
     }
 }

@@ -7,6 +7,7 @@ import io.whorl.core.spi.StorageException.StorageErrorType;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -98,6 +99,26 @@ class StorageErrorTranslatorTest {
         assertThat(new StorageErrorTranslator(directory)
                         .translate("writing", exception(SubCode.None, "Input/output error")))
                 .hasMessageContaining("check the disk");
+    }
+
+    @Test
+    void no_repair_begins_for_a_failed_read_of_a_file_that_a_compaction_has_deleted() {
+        String message = "While pread offset 50 len 10: " + directory + "/rocks/000007.sst: Input/output error";
+        StorageErrorTranslator errors = new StorageErrorTranslator(directory, damage -> true);
+
+        assertThat(errors.translate("reading", exception(SubCode.None, message)).kind())
+                .isEqualTo(StorageErrorType.IO);
+    }
+
+    /** A node continues after an error of the kind {@code FULL}. */
+    @Test
+    void a_failed_sync_is_fatal_even_if_the_disk_is_only_full() {
+        StorageErrorTranslator errors = new StorageErrorTranslator(directory);
+        RocksDBException full = exception(SubCode.NoSpace, "No space left on device");
+
+        assertThat(List.of(errors.translateSync("syncing", full), errors.fatalLackOfSpace("syncing", full)))
+                .extracting(StorageException::kind)
+                .containsOnly(StorageErrorType.IO);
     }
 
     private StorageErrorType failure(SubCode code, String message) {

@@ -162,6 +162,20 @@ class NodeShutdownHandoverTest {
         });
     }
 
+    @Test
+    void a_leave_fails_if_the_node_closes_before_its_data_has_moved() {
+        isEphemeral = false;
+        run(1, () -> {
+            stallMoves();
+            CompletableFuture<Void> left = node.leaveAsync();
+            world.sleep(SECOND);
+            node.close(SECOND);
+            world.await("the leave has ended", left::isDone);
+
+            assertThatThrownBy(left::join).hasMessageContaining("before it had transferred all its data");
+        });
+    }
+
     private void run(int replicas, World.Task script) {
         VirtualTime.run(started -> {
             world = started;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.ring.Address;
 import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.storage.directory.SealedFile;
 import java.nio.file.Path;
@@ -36,6 +39,22 @@ class RejoinNoteTest {
                         .i64(7));
 
         assertThat(RejoinNote.read(database)).contains(note());
+    }
+
+    @Test
+    void a_note_that_was_not_written_is_reported() {
+        assertThat(note().write(database.resolve("missing"))).isFalse();
+    }
+
+    @Test
+    void a_former_member_remembers_where_its_cluster_is() {
+        List<Member> members = note().peers().stream()
+                .map(address -> Member.of(new NodeId(address.port()), address))
+                .toList();
+        ClusterState state = ClusterState.bootstrap(new ClusterId(5), "shop", members, 1, List.of());
+
+        assertThat(RejoinNote.ofFormerMember(state, new NodeId(1), note().address()))
+                .isEqualTo(note());
     }
 
     private static RejoinNote note() {

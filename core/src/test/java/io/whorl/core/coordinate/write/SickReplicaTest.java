@@ -9,6 +9,7 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.membership.liveness.SickPeer;
+import io.whorl.core.message.Envelope;
 import io.whorl.core.message.OrderMessage;
 import io.whorl.core.message.ProbeMessage;
 import io.whorl.core.message.ProbeMessage.LaneProbe;
@@ -257,6 +258,22 @@ class SickReplicaTest extends KeyRaceFixture {
 
         assertThat(later.result).isNotNull();
         assertThat(earlier.isDone()).isFalse();
+    }
+
+    @Test
+    void a_notice_from_before_the_last_change_of_the_slots_frees_no_delete() {
+        start(BucketOptions.builder());
+        world.holds = SickReplicaTest::declaresVacancies;
+        restartFirst();
+        assertThat(world.held).isNotEmpty();
+        for (SentMessage notice : world.held) {
+            Envelope sent = notice.envelope();
+            notice.to().receive(first, new Envelope(sent.toIncarnation(), 0, sent.message()));
+        }
+        world.run(10);
+        slowDown(message -> message.to() == first && isWrite(message));
+
+        assertThat(deletesAtOnce()).isFalse();
     }
 
     private boolean deletesAtOnce() {

@@ -322,6 +322,45 @@ class PeerMonitorTest implements PeerMonitor.PeerProber {
         assertThat(spendAllHedges()).isEqualTo(HedgeBudget.MAX_SAVED_HEDGES / 2);
     }
 
+    @Test
+    void a_peer_whose_lane_hangs_is_presumed_down_but_its_pause_does_not_count() {
+        pauseA(10_000);
+        load(1_500);
+        for (int millis = 1_600; millis <= 5_000; millis += 100) {
+            monitor.onActivity(A);
+            load(100);
+            if (millis <= 4_000) {
+                assertThat(monitor.isPresumedDown(A)).isFalse();
+            }
+        }
+        assertThat(monitor.isPresumedDown(A)).isTrue();
+    }
+
+    @Test
+    void a_distant_peer_gets_its_round_trip_in_addition_to_a_pause() {
+        distanceOfA = 400 * MILLI;
+        latencies.put(A, distanceOfA);
+        load(3_000);
+        pauseA(10_000);
+        for (int step = 0; step < 500 && !monitor.isPresumedDown(A); step++) {
+            load(10);
+        }
+
+        assertThat(monitor.isPresumedDown(A)).isTrue();
+        assertThat(monitor.silenceNanos(A)).isGreaterThanOrEqualTo(PeerMonitor.MAX_PAUSE_NANOS + distanceOfA);
+    }
+
+    @Test
+    void neither_an_unknown_peer_nor_one_that_had_nothing_to_answer_is_presumed_down() {
+        latencies.remove(A);
+        load(3_000);
+        latencies.put(A, MILLI);
+        pauseA(1_000);
+        load(200);
+
+        assertThat(List.of(A, new NodeId(3))).noneMatch(monitor::isPresumedDown);
+    }
+
     private long spendAllHedges() {
         return IntStream.range(0, 1_000).filter(attempt -> monitor.tryHedge(A)).count();
     }

@@ -11,6 +11,7 @@ import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.ring.state.LastCopies.LostPartitions;
@@ -122,5 +123,16 @@ class DataLossStoreTest {
         DataLossStore store = storeWithLoss(0);
         store.onStateChanged(state.after(new ClusterChange.DropBucket(1)).state());
         assertThat(store.all()).isEmpty();
+    }
+
+    @Test
+    void an_acceptance_does_not_cover_what_the_same_member_loses_later() {
+        DataLossStore store = storeWithLoss(0, 1);
+        store.accept(bucket, OptionalInt.of(1), state);
+
+        store.merge(new KnownLoss(bucket.number(), List.of(GONE), List.of(1), List.of(), 1));
+        store.onStateChanged(state);
+
+        assertThat(store.isLost(new ReplicaId(bucket.number(), 1))).isTrue();
     }
 }

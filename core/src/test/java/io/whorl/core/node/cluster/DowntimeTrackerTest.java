@@ -2,6 +2,7 @@ package io.whorl.core.node.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.LivenessMessage.PeerStatus;
 import io.whorl.core.node.runtime.MemberSnapshot;
@@ -98,5 +99,17 @@ class DowntimeTrackerTest {
         statuses[2] = PeerStatus.ALIVE;
         assertThat(check(1_001, statuses)).as("the link has just healed").isEmpty();
         assertThat(check(1_101, statuses)).contains(new NodeId(5));
+    }
+
+    @Test
+    void a_removed_member_that_still_runs_does_not_count_for_the_majority() {
+        state = state.after(new ClusterChange.CreateBucket(
+                        "b", BucketOptions.builder().replicas(5).build()))
+                .state();
+        state = state.after(new ClusterChange.Remove(new NodeId(2))).state();
+        PeerStatus[] statuses = {PeerStatus.ALIVE, PeerStatus.ALIVE, PeerStatus.DEAD, PeerStatus.DEAD};
+        check(0, statuses);
+
+        assertThat(check(1_000, statuses)).isEmpty();
     }
 }

@@ -41,6 +41,22 @@ class ProgressWatchTest {
         assertThat(watch.ringAgeNanos(45)).isEqualTo(5);
     }
 
+    @Test
+    void a_long_move_is_progress_only_while_all_members_respond() {
+        ClusterState moving = stable;
+        for (ClusterChange change : List.of(
+                new ClusterChange.CreateBucket("b", BucketOptions.defaults()),
+                new ClusterChange.Admit(member(3), Optional.empty()),
+                new ClusterChange.BeginMoves(member(3).id(), 1))) {
+            moving = moving.after(change).state();
+        }
+        watch.update(moving, true, 10);
+        watch.update(moving, true, 20);
+        watch.update(moving, false, 30);
+
+        assertThat(watch.stalledNanos(35)).isEqualTo(15);
+    }
+
     private static Member member(int number) {
         return Member.of(new NodeId(number), new Address("n" + number, 1));
     }

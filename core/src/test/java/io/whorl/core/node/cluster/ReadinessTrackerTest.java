@@ -72,6 +72,18 @@ class ReadinessTrackerTest {
         assertThat(restarted.ready).isTrue();
     }
 
+    @Test
+    void half_of_the_members_are_no_majority() {
+        WorldNode fourth = world.node(3).contacts(restarted);
+        fourth.start();
+        world.until(() -> fourth.ready);
+        fourth.kill();
+        nodes.get(1).kill();
+        restart(false);
+
+        assertThat(restarted.ready).isFalse();
+    }
+
     /** Restarts the first node, and lets three seconds pass. */
     private void restart(boolean slowHandshakes) {
         restarted.kill();

@@ -124,6 +124,20 @@ class RollbackGuardTest {
         world.until(() -> node.ready);
     }
 
+    @Test
+    void members_store_the_positions_of_connected_peers_before_a_power_loss_of_all() {
+        WorldNode node = nodes.get(1);
+        TestStorage older = snapshot(node);
+        write("later");
+        world.run(RollbackGuard.WRITE_INTERVAL_NANOS / TestWorld.MILLISECOND);
+        nodes.forEach(WorldNode::crash);
+        node.storage = older;
+        nodes.forEach(WorldNode::start);
+        world.run(1_000);
+
+        assertThat(node.startFailure).contains("is older than");
+    }
+
     private static TestStorage snapshot(WorldNode node) {
         return node.storage.after(node.storage.batches());
     }

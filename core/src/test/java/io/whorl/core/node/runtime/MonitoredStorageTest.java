@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.whorl.core.meter.Meters;
+import io.whorl.core.spi.LossConsent;
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.core.testing.TestStorage;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -45,5 +48,18 @@ class MonitoredStorageTest {
         storage.apply(new WriteBatch().put(Space.META, KEY, KEY));
         assertThat(disk.batches()).isEqualTo(1);
         assertThat(reported).hasSize(1);
+    }
+
+    @Test
+    void the_engine_decides_whether_a_loss_needs_consent() {
+        LossConsent consent = new LossConsent() {};
+        StorageEngine engine = (StorageEngine) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {StorageEngine.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("lossConsent") ? consent : method.invoke(disk, arguments));
+
+        assertThat(new MonitoredStorage(engine, new Meters(), reported::add).lossConsent())
+                .isSameAs(consent);
     }
 }

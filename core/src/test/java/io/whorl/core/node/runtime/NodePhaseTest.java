@@ -37,6 +37,26 @@ class NodePhaseTest {
         assertThat(NodePhase.values()).noneMatch(phase::mayEnter);
     }
 
+    @Test
+    void no_late_event_takes_a_close_back() {
+        assertThat(Stream.of(NodePhase.MEMBER, NodePhase.LEAVING, NodePhase.HANDING_OVER)
+                        .flatMap(NodePhaseTest::phasesBefore))
+                .containsOnly(NodePhase.JOINING, NodePhase.MEMBER, NodePhase.HANDING_OVER);
+    }
+
+    @Test
+    void a_handover_that_begins_during_the_join_outlasts_the_admission() {
+        assertThat(NodePhase.JOINING.mayEnter(NodePhase.HANDING_OVER)).isTrue();
+        assertThat(NodePhase.HANDING_OVER.mayEnter(NodePhase.MEMBER)).isFalse();
+    }
+
+    @Test
+    void only_a_member_without_data_has_handed_over() {
+        assertThat(NodePhase.values())
+                .filteredOn(NodePhase::hasHandedOver)
+                .containsExactly(NodePhase.HANDED_OVER, NodePhase.SIGNING_OFF);
+    }
+
     private static Stream<NodePhase> phasesBefore(NodePhase next) {
         return Stream.of(NodePhase.values()).filter(phase -> phase.mayEnter(next));
     }

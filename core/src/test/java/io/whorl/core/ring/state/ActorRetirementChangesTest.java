@@ -90,6 +90,17 @@ class ActorRetirementChangesTest {
         }
     }
 
+    @Test
+    void a_late_decision_about_one_freeze_does_not_apply_to_the_next() {
+        ClusterState first = apply(initial, new ClusterChange.FreezeIncarnations(List.of(5L), all));
+        ClusterChange lift = new ClusterChange.LiftFreeze(first.epoch());
+        ClusterState second = apply(apply(first, lift), new ClusterChange.FreezeIncarnations(List.of(6L), all));
+
+        assertThat(verdictOf(second, new ClusterChange.RetireIncarnations(first.epoch())))
+                .isEqualTo(ClusterChange.ALREADY_APPLIED);
+        assertThat(verdictOf(second, lift)).isEqualTo(ClusterChange.ALREADY_APPLIED);
+    }
+
     private static ChangeVerdict verdictOf(ClusterState state, ClusterChange change) {
         return state.after(change).verdict();
     }

@@ -7,6 +7,7 @@ import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.membership.RemovalCheck;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
@@ -14,6 +15,7 @@ import io.whorl.core.ring.Member.MembershipStatus;
 import io.whorl.core.ring.Move;
 import io.whorl.core.ring.Move.MovePhase;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.RingFixtures;
 import io.whorl.core.ring.state.MemberFacts.Medium;
 import io.whorl.core.ring.state.MemberFacts.Occasion;
 import io.whorl.core.ring.state.MemberFacts.Presence;
@@ -25,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests which absent members an admission gives up, and what a voter checks before a removal. */
+/** Tests which absent members an admission gives up, what a voter checks before a removal, and which moves follow. */
 class MemberChangesTest {
     private static final NodeId SELF = new NodeId(1);
     private static final NodeId ABSENT = new NodeId(2);
@@ -118,6 +120,95 @@ class MemberChangesTest {
         draft.apply(new ClusterChange.Admit(member(3, "a"), Optional.empty()));
 
         assertThat(draft.build().removed()).isEmpty();
+    }
+
+    @Test
+    void a_shrinking_cluster_removes_only_the_slots_of_the_leaving_member() {
+        start(3, BucketOptions.defaults());
+        apply(new ClusterChange.Leave(ABSENT));
+        beginAllMoves();
+
+        assertThat(state.layout().moves()).extracting(Move::outgoing).containsOnly(Optional.of(ABSENT));
+    }
+
+    @Test
+    void removing_a_lost_slot_makes_no_node_a_reader_of_a_bucket_that_it_lacks() {
+        start(3, BucketOptions.builder().replicas(2).build());
+        apply(new ClusterChange.CreateBucket("wide", BucketOptions.defaults()));
+        BucketDefinition pair = state.bucket("b").orElseThrow();
+        ClusterState before = state;
+        apply(new ClusterChange.Leave(new NodeId(3)));
+        apply(new ClusterChange.Remove(ABSENT));
+        beginAllMoves();
+
+        for (int partition = 0; partition < state.ring().partitions(); partition++) {
+            assertThat(state.slots(pair, partition).readers())
+                    .isSubsetOf(before.slots(pair, partition).readers());
+        }
+    }
+
+    @Test
+    void no_slot_is_rebuilt_into_a_former_replica_that_is_about_to_be_dropped() {
+        start(4, BucketOptions.defaults());
+        apply(new ClusterChange.Leave(ABSENT));
+        apply(new ClusterChange.BeginMoves(SELF, 1));
+        Move aborted = state.layout().moves().get(0);
+        apply(new ClusterChange.AbortMove(new ClusterChange.MoveId(aborted.partition(), aborted.startEpoch())));
+        apply(new ClusterChange.Remove(ABSENT));
+        beginAllMoves();
+        assertThat(state.layout().move(aborted.partition())).isEmpty();
+
+        apply(RingFixtures.dropped(state, SELF, aborted.partition()));
+        beginAllMoves();
+        assertThat(state.layout().move(aborted.partition())).isPresent();
+    }
+
+    @Test
+    void a_preference_list_keeps_its_order_during_a_move_that_has_become_needless() {
+        start(4, BucketOptions.defaults());
+        apply(new ClusterChange.Leave(ABSENT));
+        beginAllMoves();
+        apply(new ClusterChange.DropBucket(state.bucket("b").orElseThrow().number()));
+
+        assertThat(state.layout().moves())
+                .isNotEmpty()
+                .allSatisfy(move -> assertThat(move.outgoing())
+                        .contains(state.ring().preferenceList(move.partition()).get(move.rank())));
+    }
+
+    private void beginAllMoves() {
+        state.unremovedIds().forEach(node -> apply(new ClusterChange.BeginMoves(node, 32)));
+    }
+
+    @Test
+    void the_slots_of_a_removed_member_are_left_to_rebuild_before_any_move_has_begun() {
+        start(4, BucketOptions.defaults());
+        apply(new ClusterChange.Remove(ABSENT));
+
+        assertThat(RebalanceProgress.slotsToRebuild(state, SELF::equals)).isPositive();
+        assertThat(RebalanceProgress.slotsToRebuild(state, ABSENT::equals)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_member_that_leaves_or_is_removed_gets_no_hints(boolean isRemoved) {
+        start(5, BucketOptions.builder().replicas(1).build());
+        apply(new ClusterChange.CreateBucket(
+                "wide", BucketOptions.builder().replicas(5).build()));
+        apply(isRemoved ? new ClusterChange.Remove(ABSENT) : new ClusterChange.Leave(ABSENT));
+
+        for (int partition = 0; partition < state.ring().partitions(); partition++) {
+            assertThat(state.fallbacks(state.bucket("b").orElseThrow(), partition))
+                    .isNotEmpty()
+                    .doesNotContain(ABSENT);
+        }
+    }
+
+    @Test
+    void a_node_that_is_no_member_has_no_status() {
+        start(1, BucketOptions.defaults());
+
+        assertThat(MembershipStatus.values()).noneMatch(status -> state.has(ABSENT, status));
     }
 
     private String objection(ClusterChange change, boolean wasInEveryMajority) {

@@ -44,6 +44,17 @@ class RebuildableSlotTest {
                         .isEqualTo(state.zoneOf(silent).equals("b")));
     }
 
+    @Test
+    void a_slot_is_rebuildable_only_if_that_holds_for_every_bucket() {
+        ClusterState state = moving(BucketOptions.defaults(), "", "", "", "")
+                .after(new ClusterChange.CreateBucket(
+                        "later", BucketOptions.builder().writeQuorum(1).build()))
+                .state();
+
+        assertThat(LastCopies.isRebuildable(state, state.layout().moves().get(0), node -> true))
+                .isFalse();
+    }
+
     private static Stream<NodeId> otherReaders(ClusterState state, Move move) {
         return state.slots(state.bucket("b").orElseThrow(), move.partition()).readers().stream()
                 .filter(node -> !move.involves(node));

@@ -20,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -312,20 +311,6 @@ class RemovalRuleTest {
         assertThat(objection(Occasion.OWN_END, Presence.PRESENT, 0)).contains("not ready");
     }
 
-    @ParameterizedTest(name = "the member is new: {0}, the other is new: {1}")
-    @CsvSource({"false, false, false", "false, true, false", "true, false, false", "true, true, true"})
-    void members_that_may_form_a_sloppy_quorum_stay_unless_none_has_callers(
-            boolean isNew, boolean isOtherNew, boolean isPermitted) {
-        start(5, BucketOptions.defaults());
-        Member withoutSlots = member(6);
-        apply(new ClusterChange.Admit(withoutSlots, Optional.empty()));
-        newcomers = Stream.of(MEMBER, withoutSlots.id())
-                .filter(node -> node.equals(MEMBER) ? isNew : isOtherNew)
-                .toList();
-
-        assertThat(decide(Occasion.ABSENCE, Presence.DEAD, 60).isPermitted()).isEqualTo(isPermitted);
-    }
-
     @Test
     void an_empty_node_replaces_no_member_that_may_have_a_write_alone() {
         start(3, BucketOptions.builder().writeQuorum(1).build());
@@ -374,24 +359,26 @@ class RemovalRuleTest {
                 .contains(new LastCopyCheck.Objection("is needed for a majority of the voters", false));
     }
 
-    @ParameterizedTest(name = "{0}, {1} for {2} s")
+    @ParameterizedTest(name = "{0}, {1} for {2} s, leaving {3}")
     @CsvSource({
-        "ABSENCE, UNREACHABLE, 0",
-        "ABSENCE, DEAD, 0",
-        "ABSENCE, DEAD, 60",
-        "SUCCESSOR, DEAD, 0",
-        "WAITING_SUCCESSOR, DEAD, 0"
+        "ABSENCE, DEAD, 60, false",
+        "ABSENCE, UNREACHABLE, 0, true",
+        "ABSENCE, DEAD, 0, true",
+        "ABSENCE, DEAD, 60, true",
+        "SUCCESSOR, DEAD, 0, true",
+        "WAITING_SUCCESSOR, DEAD, 0, true"
     })
-    void a_silent_member_stays_while_a_fallback_node_is_silent_too_unless_both_are_new(
-            Occasion occasion, Presence presence, int seconds) {
-        partitions = 1;
-        start(4, BucketOptions.defaults());
-        leave(MEMBER);
-        List<NodeId> fallbacks = state.fallbacks(state.bucket("b").orElseThrow(), 0);
-        responsive.removeAll(fallbacks);
-        assertThat(objection(occasion, presence, seconds)).contains("acknowledged writes", "no response");
+    void a_silent_member_stays_while_one_without_slots_is_silent_too_unless_both_are_new(
+            Occasion occasion, Presence presence, int seconds, boolean isLeaving) {
+        NodeId withoutSlots = isLeaving ? startLeaveWithFallbackNode() : startWithAdmittedNode();
+        responsive.remove(withoutSlots);
+        for (List<NodeId> notBoth : List.of(List.<NodeId>of(), List.of(MEMBER), List.of(withoutSlots))) {
+            newcomers = notBoth;
+            assertThat(decide(occasion, presence, seconds).isPermitted()).isFalse();
+            assertThat(objection(occasion, presence, seconds)).contains("acknowledged writes", "no response");
+        }
 
-        newcomers = List.of(MEMBER, fallbacks.get(0));
+        newcomers = List.of(MEMBER, withoutSlots);
         assertThat(decide(occasion, presence, seconds).isPermitted()).isTrue();
     }
 
@@ -465,6 +452,19 @@ class RemovalRuleTest {
         responsive.retainAll(state.ring().primaries(0, 3));
 
         assertThat(decide(Occasion.ABSENCE, Presence.DEAD, 60).isPermitted()).isEqualTo(isPermitted);
+    }
+
+    private NodeId startLeaveWithFallbackNode() {
+        partitions = 1;
+        start(4, BucketOptions.defaults());
+        leave(MEMBER);
+        return state.fallbacks(state.bucket("b").orElseThrow(), 0).get(0);
+    }
+
+    private NodeId startWithAdmittedNode() {
+        start(5, BucketOptions.defaults());
+        apply(new ClusterChange.Admit(member(6), Optional.empty()));
+        return member(6).id();
     }
 
     private void start(int size, BucketOptions options) {
