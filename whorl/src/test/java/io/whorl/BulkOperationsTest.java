@@ -12,10 +12,12 @@ import io.whorl.api.CodecException;
 import io.whorl.api.NodeClosedException;
 import io.whorl.api.Outcome;
 import io.whorl.api.PartialFailureException;
+import io.whorl.api.Registers;
 import io.whorl.api.RequestInterruptedException;
 import io.whorl.api.RequestKind;
 import io.whorl.api.RequestResult;
 import io.whorl.api.ValueTooLargeException;
+import io.whorl.internal.scan.ScanHandle;
 import io.whorl.support.Waits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -26,10 +28,14 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the bulk methods of a bucket, with valid and invalid arguments. */
 class BulkOperationsTest {
@@ -204,5 +210,31 @@ class BulkOperationsTest {
         assertThat(carts.resolvedBy(all -> String.join(", ", new ArrayList<>(all)))
                         .getAll(List.of("alice")))
                 .containsExactly(Map.entry("alice", "pen, lamp"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void clear_deletes_more_keys_than_fit_a_page(boolean isAsync) {
+        Bucket<Integer, Integer> numbers = node.bucket("numbers", Codec.int32(), Codec.int32());
+        numbers.putAll(IntStream.rangeClosed(0, ScanHandle.MAX_PAGE_KEYS)
+                .boxed()
+                .collect(Collectors.toMap(key -> key, key -> key)));
+        assertThat(numbers.scan().count()).isEqualTo(ScanHandle.MAX_PAGE_KEYS + 1);
+
+        if (isAsync) {
+            numbers.async().clear().join();
+        } else {
+            numbers.clear();
+        }
+
+        assertThat(numbers.scan().count()).isZero();
+    }
+
+    @Test
+    void an_asynchronous_count_includes_every_page() {
+        Registers<Integer, Integer> numbers = node.registers("numbers", Codec.int32(), Codec.int32());
+        IntStream.rangeClosed(0, ScanHandle.MAX_PAGE_KEYS).forEach(key -> numbers.putIfAbsent(key, key));
+
+        assertThat(numbers.async().scan().count().join()).isEqualTo(ScanHandle.MAX_PAGE_KEYS + 1);
     }
 }

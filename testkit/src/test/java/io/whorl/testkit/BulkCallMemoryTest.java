@@ -97,4 +97,17 @@ class BulkCallMemoryTest {
             }
         });
     }
+
+    @Test
+    void a_value_without_room_fails_its_key_and_does_not_read_as_absent() {
+        LockCluster.run(jobs -> {
+            AsyncBucket<String, byte[]> files = files(jobs);
+            files.sync().put("a", new byte[10_000]);
+            HeapShare share = jobs.cluster().node(0).memory().bulkCalls;
+            share.charge(share.maxBytes() - 1_000);
+
+            assertThatThrownBy(() -> jobs.cluster().platform(0).join(files.getAll(List.of("a"))))
+                    .hasMessageContainingAll("1 key", "asynchronous bulk calls");
+        });
+    }
 }

@@ -2,20 +2,24 @@ package io.whorl.testkit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.api.CompositeKey;
 import io.whorl.api.Outcome;
 import io.whorl.api.PartialFailureException;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.WhorlException;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -165,6 +169,36 @@ class BulkFailuresTest {
                     .withCauseInstanceOf(QuorumUnavailableException.class)
                     .satisfies(failure -> assertThat(failure.outcome()).isEqualTo(Outcome.UNKNOWN));
             assertThat(carts.scan().count()).isBetween(1L, 49L);
+        });
+    }
+
+    @Test
+    void deletes_that_miss_the_write_quorum_of_their_handle_fail_with_an_unknown_outcome() {
+        run(BucketOptions.defaults(), () -> {
+            carts.putAll(entries("key", 2));
+            cluster.network().conditions().lostMessages =
+                    (to, message) -> message instanceof ReplicaMessage.Acknowledge;
+            Bucket<String, String> hasty = carts.readQuorum(1).timeout(Duration.ofSeconds(1));
+
+            Throwable ofDeleteAll = catchThrowable(() -> hasty.deleteAll(List.of("key0")));
+            Throwable ofClear =
+                    world.home().platform().join(hasty.async().clear().handle((result, e) -> e));
+
+            assertThat(Arrays.asList(ofDeleteAll, ofClear))
+                    .allMatch(
+                            e -> e instanceof PartialFailureException failure && failure.outcome() == Outcome.UNKNOWN);
+        });
+    }
+
+    @Test
+    void a_strict_get_all_that_cannot_see_a_batch_as_a_whole_fails() {
+        run(BucketOptions.defaults(), () -> {
+            Bucket<CompositeKey<String, Integer>, String> pages =
+                    cluster.node(0).bucket("pages", Codec.composite(Codec.utf8(), Codec.int32()), Codec.utf8());
+            cluster.stop(2);
+            List<CompositeKey<String, Integer>> keys = List.of(CompositeKey.of("book", 1), CompositeKey.of("book", 2));
+
+            assertThatThrownBy(() -> pages.strict().readQuorum(3).getAll(keys)).hasMessageContaining("the scan");
         });
     }
 

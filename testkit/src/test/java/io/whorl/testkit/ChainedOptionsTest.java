@@ -58,8 +58,10 @@ class ChainedOptionsTest {
                 .join();
         values.put("forever", 1L);
         sets.expireAfter(HOUR).writeQuorum(3).strict().timeout(TIMEOUT).addAll("tags", List.of("red", "blue"));
-        assertThat(values.scan().count()).isEqualTo(4);
-        assertThat(sets.size("tags")).isEqualTo(2);
+        values.expireAfter(HOUR).put("context", 1L, values.fetch("context").context());
+        sets.expireAfter(HOUR).add("tags", "green");
+        assertThat(values.scan().count()).isEqualTo(5);
+        assertThat(sets.size("tags")).isEqualTo(3);
 
         cluster.advance(HOUR.multipliedBy(2));
 

@@ -15,6 +15,8 @@ import io.whorl.core.message.Message;
 import io.whorl.core.message.RegisterMessage;
 import io.whorl.internal.HostOptions;
 import io.whorl.internal.call.CallFormat;
+import io.whorl.internal.lock.JobLock;
+import io.whorl.internal.lock.LocksHandle;
 import io.whorl.testkit.simulation.product.Machine;
 import io.whorl.testkit.simulation.world.Kernel;
 import io.whorl.testkit.simulation.world.MessageObserver;
@@ -222,6 +224,18 @@ class LockLeasesTest {
                     .isBetween(SECOND, WRITE_DELAY);
 
             assertThat(becomesLocked(cluster)).isFalse();
+        });
+    }
+
+    @Test
+    void a_job_cannot_extend_a_lock_that_has_ended() {
+        LockCluster.run(jobs -> {
+            JobLock job = ((LocksHandle) jobs.locks(0))
+                    .tryAcquireForJob("job", Duration.ofSeconds(1), Duration.ZERO)
+                    .orElseThrow();
+            jobs.sleep(Duration.ofSeconds(3));
+
+            assertThat(job.extend(Duration.ofSeconds(1), Duration.ZERO)).isFalse();
         });
     }
 

@@ -266,4 +266,14 @@ class RunningCallsTest {
             node.close(FOREVER);
         });
     }
+
+    @Test
+    void a_running_call_has_the_whole_time_of_the_drain() {
+        run(1, () -> {
+            wallets(node);
+            begin("transact", () -> deposit(node, Duration.ofSeconds(3)));
+
+            node.close(Duration.ofSeconds(5));
+        });
+    }
 }

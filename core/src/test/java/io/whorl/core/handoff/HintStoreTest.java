@@ -285,4 +285,15 @@ class HintStoreTest {
         byte[] stored = node.storage.entries(Space.HINTS).firstEntry().getValue();
         assertThat(StoredHint.open(stored)).isEqualTo(new StoredHint(1, DotSet.of(dot(1)), record(dot(1), "one")));
     }
+
+    @Test
+    void a_subtotal_that_one_target_has_received_is_not_continued() {
+        FallbackSubtotals subtotals = new FallbackSubtotals(node.hints);
+        subtotals.add(REPLICA, bytes("k"), Mutation.addition(5, 0), 1, 0, List.of(A, B));
+        node.hints.stored().remove(A, REPLICA, versions(node.hintsFor(A)));
+
+        subtotals.add(REPLICA, bytes("k"), Mutation.addition(1, 0), 2, 0, List.of(A, B));
+
+        assertThat(node.hintedValues("k")).hasSize(2);
+    }
 }

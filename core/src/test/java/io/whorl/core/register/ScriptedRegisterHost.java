@@ -9,6 +9,8 @@ import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.feature.register.RegisterSlots;
 import io.whorl.core.feature.register.replica.RegisterService;
 import io.whorl.core.message.RegisterMessage;
+import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
+import io.whorl.core.message.RegisterMessage.RegisterReplicaRequest;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
@@ -33,6 +35,9 @@ final class ScriptedRegisterHost implements RegisterContext {
 
     /** True to lose the messages for this node, which still counts as responsive. */
     boolean losesMessages;
+
+    /** True to lose only the requests to store a record. */
+    boolean losesStores;
 
     boolean holdsSyncs;
 
@@ -66,7 +71,9 @@ final class ScriptedRegisterHost implements RegisterContext {
     public void send(NodeId to, RegisterMessage message) {
         sent.add(message);
         ScriptedRegisterHost receiver = network.get(to);
-        if (receiver != null && !receiver.losesMessages) {
+        boolean isStore =
+                message instanceof RegisterReplicaRequest request && request.task() == RegisterReplicaAction.STORE;
+        if (receiver != null && !receiver.losesMessages && !(isStore && receiver.losesStores)) {
             schedule(TestWorld.MILLISECOND, () -> receiver.service.onMessage(self, self.value(), message));
         }
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.core.feature.register.GetPurpose;
 import io.whorl.core.feature.register.RegisterOperation;
 import io.whorl.core.feature.register.RegisterResult;
-import io.whorl.core.feature.register.RegisterSlots;
 import io.whorl.core.feature.register.RegisterSlots.RegisterSlot;
 import io.whorl.core.feature.register.RegisterSlots.SlotStatus;
 import io.whorl.core.message.RegisterMessage.RegisterOperationType;
@@ -19,31 +18,23 @@ import io.whorl.core.message.consensus.Term;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.store.StoredRegisters;
-import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the writer of a partition when a rival appears or the slots change. A move drops the former replica once the writer
  * has settled the slots, so an early response loses registers.
  */
-class WriterSuccessionTest {
+class WriterSuccessionTest extends ScriptedRegisterFixture {
     private static final NodeId CALLER = new NodeId(99);
 
-    private final TestWorld world = new TestWorld(3);
-    private final Map<NodeId, ScriptedRegisterHost> network = new TreeMap<>();
-    private final ScriptedRegisterHost first = new ScriptedRegisterHost(world, network);
-    private final ScriptedRegisterHost second = new ScriptedRegisterHost(world, network);
-    private final ScriptedRegisterHost third = new ScriptedRegisterHost(world, network);
-    private final ScriptedRegisterHost incoming = new ScriptedRegisterHost(world, network);
-    private long epoch;
     private long requests;
 
     @BeforeEach
@@ -217,6 +208,33 @@ class WriterSuccessionTest {
         assertThat(younger).isCompleted();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_change_is_applied_only_once_a_majority_has_synced_it(boolean hasArrived) {
+        assertThat(status(put(first, "a"))).contains(RegisterWriterStatus.APPLIED);
+        third.losesStores = true;
+        second.losesStores = !hasArrived;
+        second.holdsSyncs = hasArrived;
+        long put = put(first, "b");
+        assertThat(status(put)).isEmpty();
+
+        second.losesStores = false;
+        second.holdsSyncs = false;
+        assertThat(status(put)).contains(RegisterWriterStatus.APPLIED);
+    }
+
+    @Test
+    void a_change_that_a_minority_has_stored_is_undecided_when_its_term_ends() {
+        second.losesStores = true;
+        third.losesStores = true;
+        long put = put(first, "a");
+        world.run(100);
+
+        beginMove();
+
+        assertThat(status(put)).contains(RegisterWriterStatus.LOST);
+    }
+
     private static RegisterOperation putOperation() {
         return new RegisterOperation(
                 WorldNode.bytes("a"), RegisterOperationType.PUT_IF_ABSENT, 0, 1, WorldNode.bytes("value"), false);
@@ -237,27 +255,6 @@ class WriterSuccessionTest {
                         failure -> result.completeExceptionally(new AssertionError(failure.detail()))));
         world.run(100);
         return result;
-    }
-
-    private static RegisterSlot slot(ScriptedRegisterHost... owners) {
-        return new RegisterSlot(
-                SlotStatus.COMPLETE,
-                Stream.of(owners).map(ScriptedRegisterHost::self).toList());
-    }
-
-    private void beginMove() {
-        changeSlots(slot(first), slot(second), slot(third, incoming));
-    }
-
-    /** Leaves one complete replica, one that has never received the registers, and the given slot. */
-    private void loseMajority(RegisterSlot lost) {
-        beginMove();
-        changeSlots(slot(first), slot(incoming), lost);
-    }
-
-    private void changeSlots(RegisterSlot... slots) {
-        RegisterSlots newer = new RegisterSlots(++epoch, List.of(slots));
-        network.values().forEach(host -> host.adopt(newer));
     }
 
     private long put(ScriptedRegisterHost writer, String key) {

@@ -4,15 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.NodeEvent;
 import io.whorl.core.bugs.PlantedBug;
+import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.TransferMessage;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.repair.RepairTestCluster.RepairTestNode;
 import io.whorl.core.replica.Replica;
+import io.whorl.core.replica.StreamPages;
+import io.whorl.core.replica.StreamedRange;
+import io.whorl.core.version.DotSet;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests streams, which repair a replica that is behind its peer's dot log: in small steps, at a bounded rate, and
@@ -345,6 +351,68 @@ class StreamReceiverTest {
 
         assertConverged();
         assertThat(cluster.sides.get(1).count(Counter.REPAIR_PULLS)).isLessThanOrEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_stream_vouches_only_for_the_writes_that_its_first_page_has_covered(boolean isPartial) {
+        StreamReceiver stream = newStream();
+        source.put(0, "a", "replicated");
+        DotSet replicated = source.replica(0).seen();
+        TransferMessage.StreamResponse outdated = page(null, null, replicated);
+        stream.begin(false, 0);
+        stream.acceptPage(outdated);
+        source.put(0, "b", "owed");
+        source.delete(0, "b");
+        DotSet atFirstPage = source.replica(0).seen();
+        byte[] middle = {(byte) 0x80};
+
+        stream.begin(isPartial, 0);
+        stream.acceptPage(page(null, middle, replicated));
+        stream.step(receiver);
+        if (!isPartial) {
+            assertThat(stream.acceptPage(outdated))
+                    .as("a page of a source that has lost a write")
+                    .isFalse();
+        }
+        source.put(0, "c", "behind the stream");
+        stream.acceptPage(page(middle, null, source.replica(0).seen()));
+        stream.step(receiver);
+
+        assertThat(receiver.replica(0).seen()).isEqualTo(isPartial ? replicated : atFirstPage);
+        assertThat(keys(receiver.replica(0))).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_record_whose_write_a_replica_may_lack_keeps_its_own_context(boolean isPartial) {
+        StreamReceiver stream = newStream();
+        source.put(0, "a", "replaced");
+        source.put(0, "a", "new");
+
+        stream.begin(isPartial, 0);
+        stream.acceptPage(page(
+                null,
+                RepairTestCluster.bytes("a"),
+                isPartial ? source.replica(0).seen() : DotSet.empty()));
+        stream.step(receiver);
+
+        assertThat(receiver.replica(0).store().lastOwnContext()).isPositive();
+    }
+
+    private StreamReceiver newStream() {
+        cluster.start();
+        source = cluster.sides.get(0);
+        receiver = cluster.sides.get(1);
+        return new StreamReceiver(
+                receiver.replica(0), source.id, new RepairSettings(1, 1 << 20, () -> 1 << 20, 1_000), PlantedBugs.NONE);
+    }
+
+    private TransferMessage.StreamResponse page(byte[] after, byte[] upTo, DotSet replicated) {
+        Replica replica = source.replica(0);
+        StreamedRange range = StreamPages.next(replica, receiver.replica(0), after, Integer.MAX_VALUE);
+        return new TransferMessage.StreamResponse(
+                1, replica.id(), replica.seen(), range.entries(), upTo, replicated, false, null);
     }
 
     /** Lets the records of each response travel at 160,000 bytes per interval. */

@@ -64,4 +64,13 @@ class ReplicaSlotsTest {
         assertThat(after.writeQuorum()).isEqualTo(1);
         assertThat(before.witnessesForAddition(bucket.options().writeQuorum())).isEqualTo(1);
     }
+
+    @Test
+    void a_local_write_is_also_sent_to_the_other_zones() {
+        List<NodeId> all = List.of(new NodeId(1), new NodeId(2));
+
+        assertThat(ReplicaSlots.withMajorities(List.of(Slot.stable(all.get(0))), all)
+                        .writers())
+                .isEqualTo(all);
+    }
 }

@@ -10,6 +10,7 @@ import io.whorl.core.message.Message;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.ring.Ring;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
@@ -181,6 +182,21 @@ class HotCodecTest {
         assertThat(new HotDecoder().decode(bytes.toByteArray(), 0, bytes.size()))
                 .isNull();
         assertThat(MessageCodec.decode(bytes.toByteArray())).isPresent();
+    }
+
+    @Test
+    void a_decoder_carries_nothing_over_to_the_next_message() {
+        HotDecoder decoder = new HotDecoder();
+        for (int i = 0; i < 500; i++) {
+            // Fields that are zero are not sent, and these partitions share an entry of the decoder's cache.
+            Message read = new ReplicaMessage.Read(
+                    0, new ReplicaId(1, i % 2 * Ring.MAX_PARTITIONS / 2), 0, new byte[0], false, false, 0);
+            for (Envelope envelope : List.of(hot(), new Envelope(0, 0, read))) {
+                byte[] bytes = MessageCodec.encode(envelope);
+                assertThat(MessageCodec.encode(decoder.decode(bytes, 0, bytes.length)))
+                        .isEqualTo(bytes);
+            }
+        }
     }
 
     private void compare(byte[] bytes, String where) {

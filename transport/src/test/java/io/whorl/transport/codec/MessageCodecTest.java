@@ -22,9 +22,12 @@ import io.whorl.core.version.Record;
 import io.whorl.core.version.RecordCodec;
 import io.whorl.transport.wire.DataWire;
 import io.whorl.transport.wire.Wire;
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
@@ -325,6 +328,38 @@ class MessageCodecTest {
             }
             decodeOrReject(damaged);
         }
+    }
+
+    @Test
+    void every_component_of_a_message_survives_a_round_trip() throws ReflectiveOperationException {
+        MessageGenerator generator = new MessageGenerator(1);
+        for (int i = 0; i < 12 * generator.kinds(); i++) {
+            Envelope envelope = generator.envelope(i % generator.kinds());
+
+            assertThat(content(
+                            MessageCodec.decode(MessageCodec.encode(envelope)).orElseThrow()))
+                    .as("%s", envelope.message().getClass())
+                    .isEqualTo(content(envelope));
+        }
+    }
+
+    /** Returns an object that compares by content, which is much faster than {@link #BY_CONTENT}. */
+    private static Object content(Object value) throws ReflectiveOperationException {
+        List<Object> parts = new ArrayList<>();
+        if (value instanceof List<?> elements) {
+            for (Object element : elements) {
+                parts.add(content(element));
+            }
+        } else if (value instanceof Optional<?> optional) {
+            parts.add(content(optional.orElse(null)));
+        } else if (value != null && value.getClass().isRecord()) {
+            for (RecordComponent component : value.getClass().getRecordComponents()) {
+                parts.add(content(component.getAccessor().invoke(value)));
+            }
+        } else {
+            return value instanceof byte[] bytes ? HexFormat.of().formatHex(bytes) : value;
+        }
+        return parts;
     }
 
     /** Every message that is decoded must also be encodable. */

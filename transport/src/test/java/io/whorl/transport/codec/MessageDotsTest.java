@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.TransferMessage;
+import io.whorl.core.ring.ReplicaId;
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSet.DotSetBuilder;
 import io.whorl.core.version.Record;
@@ -64,6 +68,17 @@ class MessageDotsTest {
                     .as("%s", message.getClass())
                     .isTrue();
         }
+    }
+
+    @Test
+    void named_dots_of_a_pull_response_include_the_bases_that_fill_its_records() {
+        DotSet seen = DotSet.range(new Actor(1, 0, ActorRole.REPLICA), 1, 5);
+        List<ReplicaMessage.KeyedRecord> entries =
+                List.of(new ReplicaMessage.KeyedRecord(new byte[1], Record.empty(), DotSet.empty()));
+        Message response = new TransferMessage.PullResponse(
+                1, new ReplicaId(1, 0), seen, seen, entries, false, false, false, List.of());
+
+        assertThat(response.namedDots().dots()).isEqualTo(seen);
     }
 
     private static List<Message> messages() {

@@ -7,6 +7,7 @@ import io.whorl.api.Outcome;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.message.ClientMessage;
 import io.whorl.core.message.ClientMessage.CallResponse;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.value.Callback;
@@ -215,5 +216,32 @@ class OutgoingCallTest {
         lane.advance(Duration.ofNanos(1));
 
         assertFailed(FailureType.TIMED_OUT, Outcome.UNKNOWN, "no member responded in time");
+    }
+
+    @Test
+    void a_change_that_a_closing_member_may_have_applied_is_not_repeated() {
+        long request = start(CHANGE);
+        respond(FIRST, ClientMessage.GOODBYE, new byte[0]);
+
+        respond(
+                FIRST,
+                request,
+                connections.format().encodeFailure(Failure.of(FailureType.NODE_CLOSED, Outcome.UNKNOWN, "in flight")));
+
+        assertThat(recipients(request)).containsExactly(FIRST);
+        assertFailed(FailureType.NODE_CLOSED, Outcome.UNKNOWN, "in flight");
+    }
+
+    @Test
+    void a_change_that_the_last_member_rejects_while_it_closes_waits_for_a_successor() {
+        connections.onDisconnected(SECOND, INCARNATION);
+        long request = start(CHANGE);
+        respond(FIRST, ClientMessage.GOODBYE, new byte[0]);
+
+        reject(FIRST, request, FailureType.NODE_CLOSED);
+        lane.advance(TIMEOUT);
+
+        assertThat(recipients(request)).containsExactly(FIRST);
+        assertFailed(FailureType.QUORUM_UNAVAILABLE, Outcome.NOT_APPLIED, "not connected with any member");
     }
 }

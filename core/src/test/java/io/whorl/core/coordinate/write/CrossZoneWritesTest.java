@@ -141,6 +141,7 @@ class CrossZoneWritesTest {
     @Test
     void an_older_node_gets_no_message_that_it_does_not_know() {
         start(ROUND_TRIP, ClusterLevel.CHANGES);
+        assertThat(world.node(0).node.doAllSupportCrossZoneWrites()).isFalse();
         for (WorldNode node : List.of(first, second, third)) {
             crossings(update(node, "new"));
             crossings(touch(node));

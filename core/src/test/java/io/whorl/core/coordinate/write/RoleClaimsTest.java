@@ -280,4 +280,16 @@ class RoleClaimsTest extends KeyRaceFixture {
         assertThat(delete.isDone()).isEqualTo(!waits);
         release(List.of(delete));
     }
+
+    @Test
+    void a_claimant_waits_for_a_node_that_pauses_for_a_second() {
+        start(BucketOptions.builder());
+        RecordingCallback<WriteResult> update = updateWhileClaiming();
+        world.holds = sent -> sent.from() == third;
+
+        world.run(1_200);
+
+        assertThat(update.isDone()).isFalse();
+        release(List.of(update));
+    }
 }

@@ -300,4 +300,15 @@ class FollowerTest extends FollowerFixture {
         assertThat(c.node.state().orElseThrow().level()).isEqualTo(ClusterLevel.CHANGES);
         assertThat(List.of(a, b, c)).allMatch(node -> node.storage.journalAllowed);
     }
+
+    @Test
+    void a_listing_continues_with_the_keys_that_extend_the_last_key_of_a_page() {
+        start();
+        a.put(bucket, "k", "x".repeat(ChangeReader.PAGE_BYTES));
+        a.put(bucket, "k1", "v");
+
+        follow();
+
+        assertThat(map.values.keySet()).containsExactly("k", "k1");
+    }
 }

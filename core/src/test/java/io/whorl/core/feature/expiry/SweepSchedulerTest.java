@@ -11,6 +11,7 @@ import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.SpaceReserve;
+import io.whorl.core.spi.SpaceReserve.Reclaimer;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import java.time.Duration;
@@ -354,6 +355,25 @@ class SweepSchedulerTest {
         world.run(10_000);
 
         assertThat(late.storage.entries(Space.RECORDS)).isEmpty();
+    }
+
+    @Test
+    void an_early_sweep_waits_for_the_writes_that_a_peer_is_known_to_have() {
+        TestWorld world = new TestWorld(4);
+        WorldNode full = world.node(0);
+        full.storage.reserve = new NearlyFullMemory();
+        WorldNode peer = world.cluster(2).get(1);
+        BucketDefinition bucket = peer.bucket(
+                "b",
+                BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
+        peer.write(bucket, "k", Mutation.put(new byte[1], peer.node.clock().lower() + 10_000), 0);
+        world.run(8_000);
+        world.loses = sent -> sent.is(ReplicaMessage.Replicate.class) || sent.is(TransferMessage.class);
+
+        peer.write(bucket, "k", Mutation.put(new byte[1], 0), 1);
+        world.run(25_000);
+
+        assertThat(full.storage.entries(Space.RECORDS)).hasSize(1);
     }
 
     /** Memory that is always nearly full, and admits every write. */

@@ -3,10 +3,16 @@ package io.whorl.core.feature.order;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.api.Outcome;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.OrderMessage;
 import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.AcknowledgementContent;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.Mutation;
+import io.whorl.core.spi.Space;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.core.testing.OnePartitionFixture;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
@@ -73,6 +79,36 @@ class CoordinatorReportsTest extends OnePartitionFixture {
         replica(nodes.get(0)).write(KEY, PUT, HybridTimestamp.of(later, 0));
 
         assertWaitsUntilReleased(nodes.get(1).write(bucket, "k", PUT, 0));
+    }
+
+    @Test
+    void the_second_step_of_a_delete_waits_for_every_replica_too() {
+        changeSlots();
+        replica(nodes.get(0)).write(KEY, PUT, 1);
+        world.holds = message -> message.to() == nodes.get(2)
+                && message.envelope().message() instanceof ReplicaMessage.Replicate write
+                && write.report() == AcknowledgementContent.CURRENT_RECORD;
+
+        RecordingCallback<WriteResult> delete = nodes.get(1).write(bucket, "k", Mutation.delete(), 0);
+        world.until(() -> !world.held.isEmpty());
+
+        assertWaitsUntilReleased(delete);
+    }
+
+    @Test
+    void a_delete_whose_replica_is_quarantined_before_its_second_step_has_an_unknown_outcome() {
+        start(2, BucketOptions.defaults());
+        replica(nodes.get(0)).write(KEY, PUT, 1);
+        RecordingCallback<WriteResult> delete = nodes.get(1).write(bucket, "k", Mutation.delete(), 0);
+        world.until(() -> !sent(ReplicaMessage.Acknowledge.class).isEmpty());
+
+        nodes.get(1)
+                .storage
+                .apply(new WriteBatch().put(Space.RECORDS, ReplicaKeys.record(replicaId(), KEY), new byte[16]));
+        world.until(delete::isDone);
+
+        assertThat(delete.failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+        assertThat(delete.failure.kind()).isEqualTo(FailureType.REPLICAS_FAILED);
     }
 
     private void changeSlots() {

@@ -58,4 +58,18 @@ class UpdateChainTest {
         assertThat(updates.latestOf(List.of(put))).isNull();
         assertThat(updates.latestOf(List.of(put, copy))).isEqualTo(copy);
     }
+
+    @Test
+    void a_delete_of_the_first_or_the_reported_result_concerns_the_whole_chain() {
+        Sibling first = valueOf(1, 100);
+        Sibling reported = valueOf(2, 200);
+        UpdateChain updates = new UpdateChain(Record.empty(), DotSet.empty(), first);
+        updates.extend(reported, List.of(), false, 0);
+        updates.onReported(List.of(reported));
+        updates.onReported(List.of());
+
+        assertThat(updates.buildsOn(DotSet.of(first.dot()))).isTrue();
+        assertThat(updates.buildsOn(DotSet.of(reported.dot()))).isTrue();
+        assertThat(updates.buildsOn(DotSet.of(valueOf(3, 300).dot()))).isFalse();
+    }
 }

@@ -9,11 +9,15 @@ import io.whorl.core.coordinate.read.ReadAccess;
 import io.whorl.core.feature.scan.QuorumScan.ScanRange;
 import io.whorl.core.message.CrossZoneMessage.CrossZoneForward;
 import io.whorl.core.message.CrossZoneMessage.DirectAcknowledge;
+import io.whorl.core.message.FollowMessage;
+import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.IndexMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.OrderMessage.Claim;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.ScanMessage;
+import io.whorl.core.message.value.CandidateRange;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.node.request.KeyRequest;
@@ -22,10 +26,13 @@ import io.whorl.core.spi.Space;
 import io.whorl.core.testing.OnePartitionFixture;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when a replica rejects or delays the requests of its peers. */
 class ReplicaAccessTest extends OnePartitionFixture {
@@ -180,5 +187,49 @@ class ReplicaAccessTest extends OnePartitionFixture {
         owner.storage.finishSyncs();
         world.run(10);
         assertThat(sent(DirectAcknowledge.class)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_replica_that_may_lack_writes_serves_neither_a_query_nor_a_follower(boolean isStopped) {
+        if (isStopped) {
+            beginLeave();
+            inform(owner);
+            send(owner, new MoveMessage.SeenSetsRequest(0, slotsEpoch(), true));
+        } else {
+            replica(owner).markBehind("it was rebuilt");
+            replica(owner).markCaughtUpWithZone();
+        }
+        RejectionReason reason = isStopped ? RejectionReason.MOVING : RejectionReason.NOT_CAUGHT_UP;
+
+        send(owner, new FollowMessage.Follow(1, replicaId(), bucket.fingerprint(), FollowQuery.SURVEY));
+        send(
+                owner,
+                new IndexMessage.ScanIndex(
+                        2,
+                        bucket.number(),
+                        bucket.fingerprint(),
+                        IndexMessage.KEYS,
+                        List.of(0),
+                        new CandidateRange(KEY, null, false, 1),
+                        WorldNode.TIMEOUT,
+                        null,
+                        false,
+                        false));
+        world.run(10);
+
+        assertThat(sent(ReplicaMessage.RequestRejected.class)).anyMatch(rejection -> rejection.reason() == reason);
+        assertThat(sent(IndexMessage.ScanIndexResponse.class)).anyMatch(response -> response.rejects(reason));
+    }
+
+    @Test
+    void a_node_reports_a_write_that_no_peer_has() {
+        replica(owner).write(KEY, PUT, 1);
+        List<Boolean> reports = new ArrayList<>();
+
+        owner.node.shards().findUnsharedWrites(reports::add);
+        world.run(0);
+
+        assertThat(reports).contains(true);
     }
 }

@@ -189,4 +189,39 @@ class ClientReplicaReadTest {
             assertThat(count(ClientMessage.Call.class)).isEqualTo(KEYS);
         });
     }
+
+    @Test
+    void a_key_that_one_replica_has_never_received_is_not_absent() {
+        VirtualTime.run(world -> {
+            start(world, UnaryOperator.identity());
+            cluster.network().conditions().lostMessages =
+                    (to, message) -> to.index() == 1 && message instanceof ReplicaMessage.Replicate;
+
+            for (long key = KEYS; key < 2 * KEYS; key++) {
+                open(cluster.node(0)).put(key, "new");
+                assertThat(bucket.get(key)).contains("new");
+            }
+        });
+    }
+
+    @Test
+    void every_call_identifies_the_bucket_that_the_client_has_opened() {
+        VirtualTime.run(world -> {
+            start(world, UnaryOperator.identity());
+            long fingerprint = client.connections()
+                    .state()
+                    .orElseThrow()
+                    .bucket("texts")
+                    .orElseThrow()
+                    .fingerprint();
+
+            bucket.get(0L);
+            bucket.put(0L, "new");
+
+            assertThat(sent)
+                    .filteredOn(
+                            message -> message instanceof ClientMessage.Call call && call.fingerprint() == fingerprint)
+                    .hasSize(3);
+        });
+    }
 }

@@ -1,0 +1,176 @@
+package io.whorl.core.register;
+
+import static io.whorl.core.register.ScriptedRegisterHost.PARTITION;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.core.feature.register.RegisterPage;
+import io.whorl.core.feature.register.RegisterRange;
+import io.whorl.core.feature.register.RegisterSlots;
+import io.whorl.core.feature.register.RegisterSlots.RegisterSlot;
+import io.whorl.core.feature.register.RegisterSlots.SlotStatus;
+import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;
+import io.whorl.core.message.consensus.RegisterAttributes;
+import io.whorl.core.message.consensus.RegisterRecord;
+import io.whorl.core.message.consensus.Term;
+import io.whorl.core.ring.Address;
+import io.whorl.core.ring.ClusterId;
+import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.Member;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
+import io.whorl.core.store.StoredRegisters;
+import io.whorl.core.store.StoredRegisters.StoredPromise;
+import io.whorl.core.testing.RecordingCallback;
+import io.whorl.core.testing.WorldNode;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests moves, sweeps and scans of replicas that an earlier writer has left with different records. */
+class DivergedRegistersTest extends ScriptedRegisterFixture {
+    private static final byte[] KEY = {1};
+    private static final Term TERM = new Term(1, 2, 1);
+    private static final RegisterRecord OLD = new RegisterRecord(TERM, 1, 1, new byte[] {1});
+    private static final RegisterRecord NEW =
+            new RegisterRecord(TERM, 2, 2, new byte[] {2}, RegisterAttributes.of(false, 1_000_000));
+    private static final RegisterRecord TOMBSTONE = new RegisterRecord(TERM, 2, 2, null);
+
+    @Test
+    void a_move_waits_until_the_incoming_replica_has_stored_the_record_in_the_new_term() {
+        store(KEY, NEW, first, second, third);
+        incoming.losesStores = true;
+        beginMove();
+        assertThat(settles(incoming)).isFalse();
+        world.run(10_000);
+        assertThat(settles(incoming)).isFalse();
+
+        incoming.losesStores = false;
+        assertThat(settles(incoming)).isTrue();
+        assertThat(stored(incoming).record(KEY).term()).isGreaterThan(TERM);
+    }
+
+    @Test
+    void a_record_that_the_incoming_replica_has_from_an_earlier_term_is_stored_again() {
+        store(KEY, NEW, first, second, third, incoming);
+        beginMove();
+
+        assertThat(settles(incoming)).isTrue();
+        assertThat(stored(incoming).record(KEY).term()).isGreaterThan(TERM);
+    }
+
+    @Test
+    void a_move_copies_every_page_of_registers() {
+        // Long keys fill a page with few registers.
+        List<byte[]> keys = IntStream.range(0, 20)
+                .mapToObj(i -> Arrays.copyOf(new byte[] {(byte) i}, 60_000))
+                .toList();
+        keys.forEach(key -> store(key, OLD, first));
+        changeSlots(slot(first, incoming));
+
+        world.until(() -> incoming.service.isSettled(PARTITION, epoch));
+
+        assertThat(keys.stream().map(stored(incoming)::record)).doesNotContainNull();
+    }
+
+    @Test
+    void a_response_about_former_slots_does_not_make_a_replica_complete() {
+        beginMove();
+        incoming.service.isSettled(PARTITION, epoch);
+        world.until(() -> first.sent.stream().anyMatch(RegisterWriterResponse.class::isInstance));
+
+        beginMove();
+        world.run(100);
+
+        assertThat(stored(incoming).promise().complete()).isFalse();
+    }
+
+    @Test
+    void the_last_complete_replica_does_not_give_up_its_slot() {
+        beginMove();
+        List<Member> members =
+                List.of(Member.of(first.self(), new Address("a", 1)), Member.of(incoming.self(), new Address("b", 1)));
+        ClusterState state = ClusterState.bootstrap(new ClusterId(7), "shop", members, 1, List.of());
+        for (ClusterChange change : List.of(
+                new ClusterChange.RaiseLevel(ClusterLevel.LATEST),
+                new ClusterChange.CreateBucket(
+                        "b", BucketOptions.builder().linearizable().build()),
+                new ClusterChange.Leave(first.self()),
+                new ClusterChange.BeginMoves(first.self(), 1))) {
+            state = state.after(change).state();
+        }
+        RegisterSlots shrinking = RegisterSlots.of(state, state.bucket("b").orElseThrow(), 0);
+        epoch = shrinking.slotsEpoch();
+        network.values().forEach(host -> host.adopt(shrinking));
+
+        assertThat(settles(first)).isFalse();
+    }
+
+    @Test
+    void a_sweep_does_not_leave_a_removed_value_as_the_only_record() {
+        store(KEY, TOMBSTONE, first, second);
+        store(KEY, OLD, third);
+        changeSlots(slot(first), slot(second), slot(third));
+
+        assertThat(settles(first)).isTrue();
+        world.run(20_000);
+
+        assertThat(stored(third).record(KEY)).matches(record -> record == null || record.isRemoved());
+    }
+
+    @Test
+    void a_tombstone_stays_while_a_slot_is_rebuilt() {
+        store(KEY, TOMBSTONE, first, second, incoming);
+        changeSlots(slot(first), slot(second), new RegisterSlot(SlotStatus.REBUILDING, List.of(incoming.self())));
+
+        assertThat(settles(incoming)).isTrue();
+        assertThat(stored(first).record(KEY)).isNotNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_scan_returns_a_record_only_once_a_majority_has_it(boolean differsOnlyInTerm) {
+        store(KEY, NEW, first);
+        store(KEY, differsOnlyInTerm ? NEW.withTerm(new Term(1, 1, 1)) : OLD, second);
+        changeSlots(slot(first), slot(second));
+        RecordingCallback<RegisterPage> page = new RecordingCallback<>();
+
+        first.service.scan(PARTITION, new RegisterRange(new byte[0], new byte[0], 10, false), WorldNode.TIMEOUT, page);
+        world.until(page::isDone);
+
+        assertThat(page.result.registers().get(0).expiresAt())
+                .isEqualTo(NEW.attributes().expiresAt());
+        assertThat(stored(second).record(KEY).term()).isGreaterThan(TERM);
+    }
+
+    @Test
+    void a_salvaged_replica_learns_the_versions_of_purged_tombstones() {
+        stored(first).store(new StoredPromise(1, TERM, 9, 9, true), KEY, OLD);
+        beginMove();
+        changeSlots(slot(first), slot(incoming));
+
+        incoming.service.acceptLoss(id -> true);
+        world.run(1_000);
+
+        assertThat(stored(incoming).promise().swept()).isEqualTo(9);
+    }
+
+    private boolean settles(ScriptedRegisterHost driver) {
+        driver.service.isSettled(PARTITION, epoch);
+        world.run(2_000);
+        return driver.service.isSettled(PARTITION, epoch);
+    }
+
+    private static void store(byte[] key, RegisterRecord record, ScriptedRegisterHost... hosts) {
+        for (ScriptedRegisterHost host : hosts) {
+            stored(host).store(new StoredPromise(1, TERM, 0, record.version(), true), key, record);
+        }
+    }
+
+    private static StoredRegisters stored(ScriptedRegisterHost host) {
+        return new StoredRegisters(host.storage(), PARTITION);
+    }
+}
