@@ -42,6 +42,22 @@ class WithheldSpaceTest {
         assertThat(withheld.mayResume(rewritten(-1), later, true)).isTrue();
     }
 
+    @Test
+    void no_suspension_lasts_forever() {
+        for (int purge = 0; purge < 2; purge++) {
+            withheld.onPurgeStarted(new VolumeUsage(Map.of("1.sst", 10L, "2.sst", 90L), 9));
+            withheld.onSlicePurged(rewritten(-1));
+            assertThat(withheld.suspendIfLost(0)).isTrue();
+        }
+        assertThat(withheld.mayResume(rewritten(-1), 1, true)).isFalse();
+        assertThat(withheld.mayResume(rewritten(-1), Duration.ofHours(1).toNanos(), true))
+                .isTrue();
+
+        withheld.onPurgeCompleted();
+        assertThat(withheld.isSuspended()).isFalse();
+        assertThat(isSuspendedWith(50)).isFalse();
+    }
+
     private boolean isSuspendedWith(long spareBytes) {
         withheld.onPurgeStarted(new VolumeUsage(Map.of("1.sst", 10L, "2.sst", 90L), 50));
         withheld.onSlicePurged(rewritten(spareBytes));

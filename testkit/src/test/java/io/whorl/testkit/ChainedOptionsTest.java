@@ -13,6 +13,7 @@ import io.whorl.api.Counters;
 import io.whorl.api.Durability;
 import io.whorl.api.QuorumUnavailableException;
 import io.whorl.api.ReadOptions;
+import io.whorl.api.Registers;
 import io.whorl.api.Sets;
 import io.whorl.api.WriteOptions;
 import java.time.Duration;
@@ -202,5 +203,14 @@ class ChainedOptionsTest {
                     .withMessageContaining("durability is ASYNC, but FSYNC was requested")
                     .withMessageNotContaining("readQuorum");
         }
+    }
+
+    @Test
+    void the_expiry_of_registers_survives_a_timeout() {
+        Registers<String, Long> registers = cluster.node(0).registers("timed", Codec.utf8(), Codec.int64());
+        registers.expireAfter(HOUR).with(TIMEOUT).putIfAbsent("key", 1L);
+        registers.keepingExpiry().with(TIMEOUT).update("key", old -> old.orElseThrow() + 1);
+
+        assertThat(registers.expiry("key")).isPresent();
     }
 }

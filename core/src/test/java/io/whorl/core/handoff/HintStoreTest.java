@@ -296,4 +296,27 @@ class HintStoreTest {
 
         assertThat(node.hintedValues("k")).hasSize(2);
     }
+
+    @Test
+    void the_next_batch_begins_with_a_key_that_extends_the_last_one() {
+        node.storeHint(A, "k", 1, "one");
+        node.storeHint(A, "k1", 2, "two");
+
+        assertThat(node.hints
+                        .stored()
+                        .batch(A, REPLICA, HintFixtures.bytes("k"), 1_000)
+                        .hints())
+                .extracting(Hint::key)
+                .containsExactly(HintFixtures.bytes("k1"));
+    }
+
+    @Test
+    void removing_the_hints_of_one_replica_keeps_those_that_follow() {
+        node.storeHint(A, "k", 1, "one");
+        node.storeHint(B, "k", 2, "two");
+
+        node.hints.stored().removeAll(A, REPLICA);
+
+        assertThat(node.hintedValues("k")).containsExactly("two");
+    }
 }

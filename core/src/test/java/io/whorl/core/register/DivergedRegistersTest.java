@@ -158,6 +158,33 @@ class DivergedRegistersTest extends ScriptedRegisterFixture {
         assertThat(stored(incoming).promise().swept()).isEqualTo(9);
     }
 
+    @Test
+    void a_move_copies_the_values_that_have_to_wait_for_the_window() {
+        List<byte[]> keys =
+                IntStream.range(0, 8).mapToObj(i -> new byte[] {(byte) i}).toList();
+        keys.forEach(key -> store(key, new RegisterRecord(TERM, 1, 1, new byte[200_000]), first));
+        changeSlots(slot(first, incoming));
+
+        assertThat(settles(incoming)).isTrue();
+        assertThat(keys.stream().map(stored(incoming)::record)).doesNotContainNull();
+    }
+
+    @Test
+    void a_move_waits_until_a_majority_has_stored_the_record_again() {
+        store(KEY, NEW, first);
+        store(KEY, OLD, second, third);
+        second.losesStores = true;
+        third.losesStores = true;
+        beginMove();
+        assertThat(settles(incoming)).isFalse();
+        world.run(10_000);
+        assertThat(settles(incoming)).isFalse();
+
+        second.losesStores = false;
+        third.losesStores = false;
+        assertThat(settles(incoming)).isTrue();
+    }
+
     private boolean settles(ScriptedRegisterHost driver) {
         driver.service.isSettled(PARTITION, epoch);
         world.run(2_000);

@@ -77,4 +77,12 @@ class IdentifiersTest {
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("65535");
     }
+
+    @Test
+    void replica_ids_are_equal_only_with_the_same_bucket_and_partition() {
+        assertThat(new ReplicaId(1, 2))
+                .isEqualTo(new ReplicaId(1, 2))
+                .isNotEqualTo(new ReplicaId(2, 2))
+                .isNotEqualTo(new ReplicaId(1, 1));
+    }
 }

@@ -134,6 +134,14 @@ class ByteReaderTest {
                 .hasMessageContaining("between 0 and 255");
     }
 
+    @Test
+    void nothing_is_read_beyond_the_end_of_a_range() {
+        byte[] bytes = {-1, 1};
+
+        assertThatThrownBy(() -> new ByteReader(bytes, 0, 1).varint()).isInstanceOf(MalformedBytesException.class);
+        assertThatThrownBy(() -> new ByteReader(bytes, 0, 1).raw(2)).isInstanceOf(MalformedBytesException.class);
+    }
+
     private static void assertVarint(long value, String hex) {
         assertThat(HexFormat.of().formatHex(new ByteWriter().varint(value).toByteArray()))
                 .isEqualTo(hex);

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -268,6 +269,17 @@ class VersionCodecsTest {
             }
             assertThat(thread.getCurrentThreadAllocatedBytes() - before).isLessThan(10_000_000L);
         }
+    }
+
+    @Test
+    void a_record_has_its_predicted_size_where_its_numbers_need_a_second_byte() {
+        Actor actor = new Actor(1, 64, ActorRole.REPLICA);
+        List<Sibling> siblings = IntStream.rangeClosed(1, 128)
+                .mapToObj(counter -> new Sibling(new Dot(actor, counter), new byte[1], 1, 0))
+                .toList();
+        Record record = new Record(siblings, DotSet.empty());
+
+        assertThat(RecordCodec.encode(record).length).isEqualTo(RecordCodec.size(record));
     }
 
     private static <T> int fuzz(int seed, byte[] bytes, Function<byte[], T> decode, Function<T, byte[]> encode) {

@@ -199,6 +199,16 @@ class HotCodecTest {
         }
     }
 
+    @Test
+    void the_generated_code_decodes_every_field_too() {
+        for (int i = 0; i < 500; i++) {
+            byte[] bytes = MessageCodec.encode(hot());
+            assertThat(MessageCodec.encode(
+                            GeneratedCodec.decode(bytes, 0, bytes.length).orElseThrow()))
+                    .isEqualTo(bytes);
+        }
+    }
+
     private void compare(byte[] bytes, String where) {
         Envelope handDecoded = new HotDecoder().decode(bytes, 0, bytes.length);
         if (handDecoded == null) {

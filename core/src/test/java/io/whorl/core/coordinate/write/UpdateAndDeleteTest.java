@@ -6,13 +6,16 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Outcome;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.feature.order.UpdateFences;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
+import io.whorl.core.message.value.KeyedMutation;
 import io.whorl.core.message.value.Mutation;
+import io.whorl.core.node.request.KeyRequest.BatchRequest;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.KeyHash;
 import io.whorl.core.testing.RecordingCallback;
@@ -198,7 +201,7 @@ class UpdateAndDeleteTest extends KeyRaceFixture {
     private String keyOfSamePartition() {
         int partitions = first.node.state().orElseThrow().ring().partitions();
         ToIntFunction<String> partitionOf = key -> KeyHash.partition(KeyHash.of(WorldNode.bytes(key)), partitions);
-        return Stream.iterate("other", key -> key + "+")
+        return Stream.iterate("another", key -> key + "+")
                 .filter(key -> partitionOf.applyAsInt(key) == partitionOf.applyAsInt(KEY))
                 .findFirst()
                 .orElseThrow();
@@ -309,5 +312,50 @@ class UpdateAndDeleteTest extends KeyRaceFixture {
 
         assertThat(await(update).failure).isNotNull();
         assertThat(second.values(bucket, KEY, 1)).doesNotContain("book+pen");
+    }
+
+    @Test
+    void the_second_step_of_a_delete_waits_for_the_coordinator_of_updates_too() {
+        start(BucketOptions.builder());
+        updateInFlight();
+        world.holds = message ->
+                (message.from() == first && isWrite(message)) || (message.to() == first && isRemoval(message));
+
+        RecordingCallback<WriteResult> delete = second.write(bucket, KEY, DELETE, 0);
+        world.run(100);
+
+        assertThat(delete.isDone()).isFalse();
+        release(List.of(delete));
+        assertValues();
+    }
+
+    @Test
+    void the_second_step_of_a_batch_is_replicated_under_its_own_key() {
+        start(BucketOptions.builder());
+        updateInFlight();
+        List<KeyedMutation> deletes = Stream.of(keyOfSamePartition(), KEY)
+                .map(key -> new KeyedMutation(WorldNode.bytes(key), DELETE))
+                .toList();
+        RecordingCallback<WriteResult> batch = new RecordingCallback<>();
+        world.holds = message -> message.from() == first && isWrite(message);
+
+        second.node.submit(bucket, new BatchRequest(deletes), CoordinatorOptions.of(0, WorldNode.TIMEOUT), batch);
+
+        assertThat(await(batch).failure).isNull();
+        assertThat(read(first, 1).siblings()).isEmpty();
+    }
+
+    @Test
+    void a_delete_whose_second_step_cannot_be_stored_has_an_unknown_outcome() {
+        start(BucketOptions.builder());
+        updateInFlight();
+        world.holds = message -> message.from() == first && isWrite(message);
+        RecordingCallback<WriteResult> delete = second.write(bucket, KEY, DELETE, 0);
+        world.loses = message -> {
+            second.storage.full |= message.from() == first && message.to() == second;
+            return false;
+        };
+
+        assertThat(await(delete).failure.outcome()).isEqualTo(Outcome.UNKNOWN);
     }
 }

@@ -8,6 +8,7 @@ import io.whorl.core.config.NodeOptions;
 import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.feature.changes.FollowScope.ListingContent;
 import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
 import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.FollowMessage.FollowSource;
 import io.whorl.core.message.TransferMessage;
@@ -310,5 +311,40 @@ class FollowerTest extends FollowerFixture {
         follow();
 
         assertThat(map.values.keySet()).containsExactly("k", "k1");
+    }
+
+    @Test
+    void a_listing_gets_no_stamp_if_read_repair_has_deleted_a_key_of_an_earlier_page() {
+        start();
+        a.put(bucket, "k", "v");
+        world.run(100);
+        FollowResult first = listPage(null, 0, "");
+        assertThat(first.stamp()).isNotEqualTo(StampTable.NONE);
+        world.loses = REPAIR.or(RECORDS.and(message -> message.to() == a));
+        b.delete(bucket, "k");
+        world.run(100);
+        world.loses = REPAIR;
+        assertThat(a.values(bucket, "k", 3)).isEmpty();
+        world.run(100);
+
+        assertThat(listPage(first.source(), first.contextCursor(), "l").stamp()).isEqualTo(StampTable.NONE);
+    }
+
+    private FollowResult listPage(FollowSource source, long cursor, String from) {
+        RecordingCallback<FollowResult> page = new RecordingCallback<>();
+        FollowQuery query = new FollowQuery(
+                FollowMode.LIST,
+                DotSet.empty(),
+                DotSet.empty(),
+                source,
+                cursor,
+                new byte[0],
+                true,
+                WorldNode.bytes(from),
+                true,
+                null);
+        a.node.follow(bucket, 0, query, CoordinatorOptions.of(0, WorldNode.TIMEOUT), page);
+        world.until(page::isDone);
+        return page.result;
     }
 }

@@ -9,8 +9,12 @@ import io.whorl.core.feature.order.PriorRead;
 import io.whorl.core.feature.order.UpdateOrder;
 import io.whorl.core.message.CrossZoneMessage.CrossZoneForward;
 import io.whorl.core.message.CrossZoneMessage.DirectAcknowledge;
+import io.whorl.core.message.CrossZoneMessage.ZoneRead;
+import io.whorl.core.message.OrderMessage.Claim;
+import io.whorl.core.message.OrderMessage.ClaimResponse;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Mutation;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.testing.OnePartitionFixture;
 import io.whorl.core.testing.RecordingCallback;
@@ -20,6 +24,7 @@ import io.whorl.core.version.HybridTimestamp;
 import io.whorl.core.version.Sibling;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,6 +121,37 @@ class CrossZonePutTest extends OnePartitionFixture {
         world.until(() -> isRelayed.test(Mutation.addition(1, 0)));
 
         assertThat(isRelayed.test(UPDATE)).isFalse();
+    }
+
+    @Test
+    void a_coordinator_that_lacks_a_write_of_its_predecessor_does_not_relay_a_touch() {
+        deliverOnly(Claim.class, ClaimResponse.class);
+        world.delays = message -> 50 * TestWorld.MILLISECOND;
+        UpdateOrder order = new UpdateOrder(origin);
+        Sibling value = new Sibling(FOREIGN_WRITE.dots().iterator().next(), KEY, 1, 0);
+        Mutation touch = Mutation.touch(value, List.of(value), FOREIGN_WRITE, 1);
+        BooleanSupplier isRelayed = () -> ZoneRelay.target(order, params, touch, new PriorRead(order, params, touch))
+                .isPresent();
+        world.until(isRelayed);
+        nodes.get(0).write(bucket, "k", PUT, 1);
+
+        params = RequestParameters.ofReplicas(replicaId(), bucket, KEY, 2, world.now() + WorldNode.TIMEOUT);
+        order.roles().submit(params, new RecordingCallback<>(), write -> {});
+        world.until(() -> order.roles().isBehind(params));
+
+        assertThat(isRelayed.getAsBoolean()).isFalse();
+    }
+
+    @Test
+    void a_node_that_does_not_know_the_time_sends_no_read_along() {
+        List<ZoneRead> reads = new ArrayList<>();
+        origin.clock().setMembers(List.of(new NodeId(98), new NodeId(99)));
+        world.until(() -> !origin.clock().isKnown());
+
+        ZoneForwards.readOwnZone(origin, params, new RecordingCallback<>(), reads::add);
+        world.run(10);
+
+        assertThat(reads).singleElement().isNull();
     }
 
     private CrossZonePut forwarded(Mutation write) {

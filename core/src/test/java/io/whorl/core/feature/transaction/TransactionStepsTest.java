@@ -10,6 +10,7 @@ import io.whorl.core.feature.transaction.TransactionRecord.TransactionStatus;
 import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.node.request.ShardTransactions;
 import io.whorl.core.testing.OnePartitionFixture;
+import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,6 +61,22 @@ class TransactionStepsTest extends OnePartitionFixture {
         world.run(1_000);
 
         assertThat(swap(register, highBound, intent)).isFalse();
+    }
+
+    @Test
+    void a_read_fails_if_the_outcome_of_an_intent_cannot_be_read() {
+        RegisterAddress unreadable =
+                RegisterAddress.of(bucket.number() - 1, transaction.key().bytes());
+        RegisterResult found = new RegisterResult(
+                false,
+                1,
+                new Intent(unreadable, SwapContent.ABSENT, VALUE).encode().value());
+        RecordingCallback<RegisterResult> read = new RecordingCallback<>();
+
+        new IntentResolver(context, register, found, world.now() + WorldNode.TIMEOUT, read).begin();
+        world.until(read::isDone);
+
+        assertThat(read.failure.detail()).contains("its outcome cannot be read");
     }
 
     private void storeRecord(TransactionStatus status, ObservedVersion expected) {

@@ -491,4 +491,21 @@ class StalledMoveTest {
         assertThat(keys)
                 .allSatisfy(key -> assertThat(first.values(bucket, key, 1)).containsExactly("kept"));
     }
+
+    @Test
+    void a_dead_joining_node_does_not_block_the_writes_of_a_later_bucket() {
+        WorldNode joiner = beginJoin(3, strict(3));
+        nodes.get(0)
+                .bucket(
+                        "later",
+                        BucketOptions.builder()
+                                .writeQuorum(3)
+                                .quorums(Quorums.STRICT)
+                                .build());
+
+        joiner.kill();
+        world.run(2_000);
+
+        assertThat(state(nodes.get(0)).layout().moves()).isEmpty();
+    }
 }

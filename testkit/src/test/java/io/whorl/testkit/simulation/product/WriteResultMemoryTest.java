@@ -1,11 +1,15 @@
 package io.whorl.testkit.simulation.product;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
+import io.whorl.api.CodecException;
 import io.whorl.api.Counters;
 import io.whorl.core.meter.MemoryAccount.HeapShare;
 import io.whorl.internal.client.ConnectedClient;
+import io.whorl.internal.platform.Platform;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +36,22 @@ class WriteResultMemoryTest {
             world.home().platform().join(add);
 
             assertThat(counters.get("k")).isOne();
+        });
+    }
+
+    @Test
+    void an_asynchronous_call_returns_its_share_whether_it_succeeds_or_fails() {
+        VirtualTime.run(world -> {
+            ConnectedClient client =
+                    world.home().connect(world.cluster("simulated").nodes(1).start());
+            Platform platform = world.home().platform();
+            Bucket<String, Long> numbers = client.bucket("texts", Codec.utf8(), Codec.int64());
+
+            platform.join(
+                    client.bucket("texts", Codec.utf8(), Codec.utf8()).async().put("k", "text"));
+            assertThatThrownBy(() -> platform.join(numbers.async().get("k"))).hasCauseInstanceOf(CodecException.class);
+
+            assertThat(client.requests().memory().calls.bytes()).isZero();
         });
     }
 }
