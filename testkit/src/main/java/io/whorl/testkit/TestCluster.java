@@ -560,6 +560,7 @@ public class TestCluster implements AutoCloseable {
             throw new IllegalStateException("the cluster is not running; start it before advancing its clock");
         }
         environment.skips().check(time);
+        new ClockWaiter(nodes).await();
         long nanos = time.toNanos();
         // The skip is dated before the renewals but takes effect after them, so a live owner's lock never looks
         // expired.

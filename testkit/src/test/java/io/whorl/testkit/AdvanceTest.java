@@ -10,6 +10,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Lock;
 import io.whorl.api.LockHeldException;
+import io.whorl.api.Registers;
 import io.whorl.api.WriteOptions;
 import io.whorl.support.Waits;
 import java.time.Duration;
@@ -44,6 +45,16 @@ class AdvanceTest {
         sessions.put("alice", "signed in");
         cluster.advance(Duration.ofMinutes(31));
         assertThat(sessions.get("alice")).isEmpty();
+    }
+
+    @Test
+    void expires_a_register_in_a_cluster_that_has_just_started() {
+        try (TestCluster fresh = TestCluster.start(3)) {
+            Registers<String, String> tokens = fresh.node(0).registers("tokens", Codec.utf8(), Codec.utf8());
+            tokens.expireAfter(Duration.ofHours(1)).putIfAbsent("alice", "signed in");
+            fresh.advance(Duration.ofHours(2));
+            assertThat(tokens.get("alice")).isEmpty();
+        }
     }
 
     @Test
