@@ -1040,7 +1040,7 @@
       </build>
     </profile>
 
-    <!-- Without -Dtests=all, no module's tests run long enough for C2 to pay off. -->
+    <!-- The quick tests end before C2 pays off. A slow test that -Dtest names gets C2 only with -Dtests=all. -->
     <profile>
       <id>quick-tests</id>
       <activation>

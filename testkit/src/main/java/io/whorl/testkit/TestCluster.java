@@ -550,7 +550,8 @@ public class TestCluster implements AutoCloseable {
      *
      * <p>Timeouts and failure detection are not affected, so no node is suspected. The time also applies to clients
      * from {@link #client}, and to nodes that are down or join later. {@link Whorl#clusterTime()} includes it, and
-     * {@link #reset} returns to the present.
+     * {@link #reset} returns to the present. If a node has just started, this method first waits up to ten seconds
+     * until that node knows the cluster's time.
      *
      * @throws IllegalArgumentException if the time is negative, or if the total would exceed 100 years
      */
