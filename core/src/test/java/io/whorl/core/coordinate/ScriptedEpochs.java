@@ -55,15 +55,17 @@ public final class ScriptedEpochs {
 
     /** Delivers a cluster state to one node, which may pass it on to others later. */
     void deliverState(WorldNode node, ClusterState state) {
-        WorldNode sender =
-                nodes.stream().filter(other -> other != node).findFirst().orElseThrow();
+        WorldNode sender = nodes.stream()
+                .filter(other -> other != node && other.isAlive())
+                .findFirst()
+                .orElseThrow();
         node.receive(sender, new Envelope(0, state.epoch(), new ClusterMessage.StateUpdate(state)));
         // No time passes, so no message can make other nodes ask for the state in between.
         world.run(0);
     }
 
     public void deliverStateToAll(ClusterState state) {
-        nodes.forEach(node -> deliverState(node, state));
+        nodes.stream().filter(WorldNode::isAlive).forEach(node -> deliverState(node, state));
         world.run(10);
     }
 
@@ -73,10 +75,14 @@ public final class ScriptedEpochs {
 
     /** Returns a key that belongs to the partition. */
     String keyOf(int partition) {
+        return keyOf("k", partition);
+    }
+
+    String keyOf(String prefix, int partition) {
         int partitions = nodes.get(0).node.state().orElseThrow().ring().partitions();
         for (int i = 0; ; i++) {
-            if (KeyHash.partition(KeyHash.of(WorldNode.bytes("k" + i)), partitions) == partition) {
-                return "k" + i;
+            if (KeyHash.partition(KeyHash.of(WorldNode.bytes(prefix + i)), partitions) == partition) {
+                return prefix + i;
             }
         }
     }

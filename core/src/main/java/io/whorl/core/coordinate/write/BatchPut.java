@@ -187,6 +187,12 @@ public final class BatchPut extends WriteStep {
         return false;
     }
 
+    @Override
+    public boolean accountsFor(byte[] key, Sibling value) {
+        ReplicaReports reports = reported.get(new ByteKey(key));
+        return reports != null && reports.contains(value);
+    }
+
     private Optional<FollowUp> removals() {
         List<FollowUp> removals = new ArrayList<>();
         for (int i = 0; i < writes.size(); i++) {

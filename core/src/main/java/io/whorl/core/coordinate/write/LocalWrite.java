@@ -4,6 +4,7 @@ import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.version.Sibling;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -31,6 +32,16 @@ public interface LocalWrite {
 
     /** Receives an acknowledgement that arrives before the write is decided. It may carry a replica's report. */
     default void onAcknowledgement(ReplicaMessage acknowledgement) {}
+
+    /** Returns true if the write has no context, and so removes the results of concurrent updates. */
+    default boolean supersedesUpdates() {
+        return false;
+    }
+
+    /** Returns true if a further report of the value would change nothing: it has been reported, or the write spares it. */
+    default boolean accountsFor(byte[] key, Sibling value) {
+        return false;
+    }
 
     /**
      * Returns the second step that the replicas' reports make necessary, if any. Called once, when the quorum is

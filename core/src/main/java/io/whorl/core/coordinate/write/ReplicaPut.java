@@ -156,6 +156,11 @@ public class ReplicaPut extends WriteStep {
     }
 
     @Override
+    public boolean accountsFor(byte[] key, Sibling value) {
+        return (!write.isDelete() && value.timestamp() > timestamp) || (reports != null && reports.contains(value));
+    }
+
+    @Override
     public void onAcknowledgement(ReplicaMessage acknowledgement) {
         if (acknowledgement instanceof ReplicaMessage.Acknowledge report && report.record() != null) {
             onReport().add(report);

@@ -44,6 +44,10 @@ public final class ReplicaReports {
         return reports.stream().map(Record::history).reduce(DotSet.empty(), DotSet::join);
     }
 
+    boolean contains(Sibling value) {
+        return reports.stream().anyMatch(report -> report.has(value.dot()));
+    }
+
     boolean isSuperseded(Sibling value) {
         return superseded.contains(value.dot());
     }

@@ -541,7 +541,9 @@ public final class Replication implements InFlightRequest, RequestCompletion.Dea
         cancelOverdueTimer();
         phase = ReplicationPhase.REPLICATING;
         overloaded = null;
-        if (reportQuorum == null && needsReportQuorum()) {
+        if (reportQuorum != null) {
+            reportQuorum.onRestart();
+        } else if (needsReportQuorum()) {
             reportQuorum = new ReportQuorum(plan.slots(), tally, shard.self());
         }
         number = completion.reregister(this);
@@ -571,15 +573,41 @@ public final class Replication implements InFlightRequest, RequestCompletion.Dea
         return payload.asksForFirstReport() && plan.mode() != WriteMode.HINTS && tally.wasAsked(shard.self());
     }
 
+    /** A touch gets no check, because a read cannot show whether its value was deleted concurrently. */
+    private void onReportsMissing() {
+        boolean mayArrive = reportQuorum.isPossible(tally);
+        if (localWrite.supersedesUpdates() && reportQuorum.tryBeginCheck()) {
+            long attempt = number;
+            shard.schedule(mayArrive ? overdueNanos(tally.outstanding()) : 0, () -> checkForOlderValues(attempt));
+        } else if (!mayArrive && !reportQuorum.isChecking()) {
+            completion.fail(RequestFailures.unfinished(
+                    tally.required(), "the write", "the replicas of the partition changed meanwhile"));
+        }
+    }
+
+    private void checkForOlderValues(long attempt) {
+        if (isUndecided(attempt)) {
+            OlderValueCheck.run(shard, params, localWrite, payload, isClear -> {
+                if (isUndecided(attempt)) {
+                    reportQuorum.onChecked(isClear);
+                    decide();
+                }
+            });
+        }
+    }
+
+    private boolean isUndecided(long attempt) {
+        return attempt == number && !completion.isCallerNotified();
+    }
+
     // ---- the outcome, and FINISHED
 
     /** Notifies the caller if the tally is decided, and finishes if there is nothing left to wait for. */
     public void decide() {
         QuorumVerdict verdict = completion.isCallerNotified() ? QuorumVerdict.WAITING : plan.verdict(tally);
         if (verdict == QuorumVerdict.SATISFIED && lacksReports()) {
-            if (phase != ReplicationPhase.AWAITING_EPOCH && !reportQuorum.isPossible(tally)) {
-                completion.fail(RequestFailures.unfinished(
-                        tally.required(), "the write", "the replicas of the partition changed meanwhile"));
+            if (phase != ReplicationPhase.AWAITING_EPOCH) {
+                onReportsMissing();
             }
         } else if (verdict == QuorumVerdict.SATISFIED && expected.tryReleaseCaller()) {
             onQuorum();

@@ -62,11 +62,6 @@ public abstract class WriteStep implements LocalWrite, GroupCommit.Step {
         return false;
     }
 
-    /** Returns true if the write has no context, and so removes the results of concurrent updates. */
-    public boolean supersedesUpdates() {
-        return false;
-    }
-
     /** Returns true if a replica has reported a value that a put spares, unless it is the result of an update. */
     public boolean sparesReportedValue() {
         return false;
