@@ -270,7 +270,7 @@ public sealed interface FollowMessage extends ReplicaMessage {
             RETIRED,
             /** The replica's seen-set does not contain the floor. */
             BEHIND,
-            /** Fewer replicas than a read quorum have responded to a survey. */
+            /** Fewer replicas than a read quorum have responded to a survey, or to a query for which all of them are behind. */
             PARTIAL
         }
 

@@ -58,8 +58,12 @@ public record ChangesHandle<K, V>(
     }
 
     private ChangesHandle<K, V> within(int first, int end, byte[] prefix) {
-        return new ChangesHandle<>(
-                bucket, new FollowScope(first, end, prefix, scope.values(), scope.listing()), listsFirst, token, skip);
+        return new ChangesHandle<>(bucket, scope.within(first, end, prefix), listsFirst, token, skip);
+    }
+
+    /** Returns these changes for a subscriber that takes a rollback for a loss; see {@link FollowScope#awaitsQuorum}. */
+    public ChangesHandle<K, V> awaitingQuorum() {
+        return new ChangesHandle<>(bucket, scope.awaitingQuorum(), listsFirst, token, skip);
     }
 
     @Override

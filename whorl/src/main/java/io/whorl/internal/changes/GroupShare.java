@@ -79,7 +79,7 @@ final class GroupShare<K, V> {
         this.onProgress = onProgress;
         this.lease = new ShareLease(platform, granted);
         FollowScope all = changes.scope();
-        FollowScope own = new FollowScope(span.first(), span.end(), all.prefix(), all.values(), all.listing());
+        FollowScope own = all.within(span.first(), span.end(), all.prefix());
         this.stream = new KeyEventStream<>(
                 bucket, own, new SubscriberCalls<>(bucket, handler, changes.skip(), lease), onProgress);
     }

@@ -175,7 +175,9 @@ public final class FollowRouter {
         private final long receivedAt;
         private final Callback<FollowResult> callback;
         private final Iterator<NodeId> candidates;
+        private final int required;
         private FollowResult best;
+        private int responded;
         private String lastRejection = "none can be reached";
 
         SourceSearch(
@@ -185,15 +187,19 @@ public final class FollowRouter {
             this.receivedAt = receivedAt;
             this.callback = callback;
             this.candidates = candidates(parameters, query.source()).iterator();
+            this.required = parameters.scanQuorum(shard);
         }
 
         void askNext() {
             if (candidates.hasNext()) {
                 ask(candidates.next(), parameters, query, receivedAt, this);
-            } else if (best != null) {
-                callback.onSuccess(best);
-            } else {
+            } else if (best == null) {
                 callback.onFailure(noSource(parameters, lastRejection));
+            } else if (best.status() == FollowStatus.BEHIND && responded < required) {
+                callback.onSuccess(
+                        FollowResult.of(FollowStatus.PARTIAL, best.source(), best.seen(), best.clusterMillis()));
+            } else {
+                callback.onSuccess(best);
             }
         }
 
@@ -204,6 +210,7 @@ public final class FollowRouter {
                 callback.onSuccess(result);
                 return;
             }
+            responded++;
             if (best == null || result.status().compareTo(best.status()) < 0) {
                 best = result;
             }

@@ -8,8 +8,15 @@ package io.whorl.core.feature.changes;
  * @param prefix the beginning of the keys; empty for all keys
  * @param values whether the changes carry their values
  * @param listing what the follower delivers where no dot log reaches back to its position
+ * @param awaitsQuorum whether the follower waits instead of rolling back while fewer replicas than a read quorum respond
  */
-public record FollowScope(int firstPartition, int endPartition, byte[] prefix, boolean values, ListingContent listing) {
+public record FollowScope(
+        int firstPartition,
+        int endPartition,
+        byte[] prefix,
+        boolean values,
+        ListingContent listing,
+        boolean awaitsQuorum) {
     /** The keys that a listing delivers. */
     public enum ListingContent {
         /** No keys, for a cache, which evicts the partition instead. */
@@ -18,6 +25,11 @@ public record FollowScope(int firstPartition, int endPartition, byte[] prefix, b
         CHANGED,
         /** All keys that have a value, for a view, which removes the keys that the listing lacks. */
         ALL
+    }
+
+    /** Creates the scope of a follower that continues with any replica that responds. */
+    public FollowScope(int firstPartition, int endPartition, byte[] prefix, boolean values, ListingContent listing) {
+        this(firstPartition, endPartition, prefix, values, listing, false);
     }
 
     /** Returns the number of partitions. */
@@ -32,6 +44,16 @@ public record FollowScope(int firstPartition, int endPartition, byte[] prefix, b
 
     /** Returns this scope with another kind of delivery. */
     public FollowScope with(boolean withValues, ListingContent content) {
-        return new FollowScope(firstPartition, endPartition, prefix, withValues, content);
+        return new FollowScope(firstPartition, endPartition, prefix, withValues, content, awaitsQuorum);
+    }
+
+    /** Returns this scope with other keys. */
+    public FollowScope within(int first, int end, byte[] beginning) {
+        return new FollowScope(first, end, beginning, values, listing, awaitsQuorum);
+    }
+
+    /** Returns this scope with {@link #awaitsQuorum} set. */
+    public FollowScope awaitingQuorum() {
+        return new FollowScope(firstPartition, endPartition, prefix, values, listing, true);
     }
 }

@@ -218,6 +218,10 @@ final class PartitionFollower {
     }
 
     private boolean onBehind(FollowResult result, long sentAt, long now) {
+        if (result.status() == FollowStatus.PARTIAL && scope.awaitsQuorum()) {
+            behindSince = OptionalLong.empty();
+            return false;
+        }
         if (behindSince.isEmpty()) {
             behindSince = OptionalLong.of(now);
         }

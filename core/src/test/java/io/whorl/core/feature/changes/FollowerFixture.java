@@ -87,7 +87,10 @@ abstract class FollowerFixture {
     }
 
     Follower create(ListingContent listing) {
-        FollowScope scope = new FollowScope(0, 1, new byte[0], true, listing);
+        return create(new FollowScope(0, 1, new byte[0], true, listing));
+    }
+
+    Follower create(FollowScope scope) {
         follower = new Follower(world.lane(), this::send, scope, bucket.options(), map, PlantedBugs.NONE);
         return follower;
     }

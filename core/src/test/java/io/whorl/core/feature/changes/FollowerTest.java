@@ -244,6 +244,42 @@ class FollowerTest extends FollowerFixture {
         assertThat(a.replicas().get(0).seen()).isEqualTo(seen);
     }
 
+    /** Starts a follower that has delivered a write which no replica has. */
+    private void resumeAfterLostWrite(boolean awaitsQuorum) {
+        DotSet lost = DotSet.of(new Dot(new Actor(7, 0, ActorRole.REPLICA), 1));
+        create(new FollowScope(0, 1, new byte[0], true, ListingContent.ALL, awaitsQuorum))
+                .startAt(List.of(new FollowPosition(lost, lost, true)), retired());
+    }
+
+    @Test
+    void a_follower_rolls_back_to_the_only_replica_that_responds() {
+        start();
+        resumeAfterLostWrite(false);
+
+        b.kill();
+        c.kill();
+        world.run(10_000);
+
+        assertThat(map.listings).containsExactly(ListingCause.ROLLBACK);
+    }
+
+    @Test
+    void a_follower_that_awaits_a_quorum_rolls_back_five_seconds_after_the_quorum_has_returned() {
+        start();
+        resumeAfterLostWrite(true);
+        world.run(1_000);
+
+        b.kill();
+        c.kill();
+        world.run(30_000);
+        b.start();
+        world.run(4_000);
+        assertThat(map.listings).isEmpty();
+
+        world.run(30_000);
+        assertThat(map.listings).containsExactly(ListingCause.ROLLBACK);
+    }
+
     @Test
     void await_current_waits_for_a_write_that_the_source_lacks() {
         start();

@@ -14,6 +14,7 @@ import io.whorl.backup.mirror.SpareComparison.ComparingSession;
 import io.whorl.backup.mirror.SpareWriter.WriteRules;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.internal.changes.ChangesHandle;
 import io.whorl.internal.changes.KeyEventStream;
 import io.whorl.internal.changes.TokenFloor;
 import io.whorl.internal.feed.FeedHealth;
@@ -161,7 +162,9 @@ public final class MirrorSession implements AutoCloseable {
     }
 
     private <V> KeyEventStream<?, ?> subscribe(MirroredBucket<V> bucket) {
-        Changes<ByteBuffer, V> changes = bucket.changes().fromBeginning();
+        Changes<ByteBuffer, V> changes = ((ChangesHandle<ByteBuffer, V>) bucket.changes())
+                .awaitingQuorum()
+                .fromBeginning();
         if (!checkpoint.token().isEmpty()) {
             try {
                 changes = changes.after(checkpoint.token());
