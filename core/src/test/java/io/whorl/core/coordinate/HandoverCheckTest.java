@@ -278,4 +278,22 @@ class HandoverCheckTest {
 
         assertThat(await(read).failure).isNotNull();
     }
+
+    @Test
+    void the_end_of_the_move_does_not_confirm_a_check() {
+        start(1);
+        alsoLose(sent -> sent.is(ReplicaMessage.Read.class));
+        RequestParameters params = RequestParameters.ofReplicas(
+                new ReplicaId(bucket.number(), move.partition()),
+                bucket,
+                WorldNode.bytes(key),
+                LOCAL,
+                world.now() + WorldNode.TIMEOUT);
+        RecordingCallback<Boolean> check = new RecordingCallback<>();
+        HandoverCheck.beforeWrite(outgoing.node.shards().owning(move.partition()).context, params, check);
+
+        finishOn(outgoing);
+
+        assertThat(check.result).isFalse();
+    }
 }

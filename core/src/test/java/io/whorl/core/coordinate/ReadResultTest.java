@@ -2,11 +2,14 @@ package io.whorl.core.coordinate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.api.BucketOptions;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.HybridTimestamp;
+import io.whorl.core.version.Record;
+import io.whorl.core.version.RetiredIncarnations;
 import io.whorl.core.version.Sibling;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,17 @@ class ReadResultTest {
     @Test
     void withheld_values_do_not_count_as_equal() {
         assertThat(withoutEqualPuts(put(2, 7).withheld(), put(1, 8).withheld())).hasSize(2);
+    }
+
+    @Test
+    void a_result_is_not_merged_with_a_record_from_after_a_retirement() {
+        Sibling value = put(1, 7);
+        Record later = new Record(
+                List.of(), DotSet.ofRetired(7, RetiredIncarnations.none().with(7, List.of(1L))));
+
+        assertThat(new ReadResult(List.of(value), DotSet.of(value.dot()))
+                        .merge(later, BucketOptions.defaults(), () -> 0))
+                .isEmpty();
     }
 
     private static List<Sibling> withoutEqualPuts(Sibling... newestFirst) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Durability;
 import io.whorl.core.message.Envelope;
+import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.ReplicaMessage;
@@ -154,5 +155,33 @@ class HintServiceTest {
         synced.fallback.storage.finishSyncs();
         other.run(10);
         assertThat(synced.responses(ReplicaMessage.Acknowledge.class)).hasSize(1);
+    }
+
+    @Test
+    void the_hint_of_a_synced_write_is_acknowledged_once_it_is_durable() {
+        String key = cluster.key("k");
+        Record value = HintFixtures.record(HintFixtures.dot(1), "v");
+        cluster.fallback.storage.holdsSyncs = true;
+
+        cluster.send(
+                cluster.fallback,
+                new HintMessage.StoreHint(
+                        5,
+                        cluster.replica(key),
+                        cluster.bucket.fingerprint(),
+                        cluster.target.id(),
+                        WorldNode.bytes(key),
+                        value,
+                        DotSet.empty(),
+                        value.siblingDots(),
+                        0,
+                        true));
+        world.run(10);
+        assertThat(cluster.responses(ReplicaMessage.Acknowledge.class)).isEmpty();
+
+        cluster.fallback.storage.holdsSyncs = false;
+        cluster.fallback.storage.finishSyncs();
+        world.run(10);
+        assertThat(cluster.responses(ReplicaMessage.Acknowledge.class)).hasSize(1);
     }
 }

@@ -36,6 +36,8 @@ import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
+import io.whorl.core.version.RetiredIncarnations;
+import io.whorl.core.version.Sibling;
 import io.whorl.core.version.Subtotal;
 import java.util.List;
 import java.util.Optional;
@@ -318,5 +320,36 @@ class HintStoreTest {
         node.hints.stored().removeAll(A, REPLICA);
 
         assertThat(node.hintedValues("k")).containsExactly("two");
+    }
+
+    @Test
+    void a_write_that_a_fallback_coordinates_keeps_its_expiry() {
+        node.hints.write(REPLICA, bytes("k"), Mutation.put(bytes("v"), 5_000), 1, List.of(A), BUCKET);
+
+        assertThat(node.hints.read(REPLICA, bytes("k")).siblings())
+                .extracting(Sibling::expiry)
+                .containsExactly(5_000L);
+    }
+
+    @Test
+    void the_context_of_a_hint_covers_the_dots_of_retired_actors() {
+        RetiredIncarnations retired =
+                RetiredIncarnations.none().with(7, List.of(dot(1).actor().incarnation()));
+        node.hints.updateRetiredActors(retired);
+
+        node.write("k", null, DotSet.ofRetired(7, retired), BUCKET);
+
+        assertThat(node.hints.read(REPLICA, bytes("k")).context().contains(dot(1)))
+                .isTrue();
+    }
+
+    @Test
+    void a_write_announces_the_dots_of_the_hints_for_all_targets() {
+        node.storeHint(A, "k", 1, "one");
+        node.storeHint(B, "k", 2, "two");
+
+        FallbackWriteStored delete = stored(node.write("k", null, null, BUCKET));
+
+        assertThat(delete.announced()).isEqualTo(DotSet.of(List.of(dot(1), dot(2), delete.dot())));
     }
 }

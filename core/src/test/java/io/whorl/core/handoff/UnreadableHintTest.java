@@ -22,6 +22,7 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.version.ByteKey;
 import io.whorl.core.version.DotSet;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -144,5 +145,42 @@ class UnreadableHintTest {
         assertThat(node.hints.stored().reread()).isTrue();
         assertThat(node.budget.targets()).containsExactly(new HintBudget.TargetHints(A, 1, node.budget.bytes(), 0));
         assertThat(node.hintedValues("b")).containsExactly("two");
+    }
+
+    @Test
+    void a_key_is_rejected_until_its_hints_for_all_targets_are_readable() {
+        node.write("k", "v", null, HintFixtures.BUCKET);
+        node.storage.entries(Space.HINTS).values().forEach(hint -> hint[9] ^= 4);
+        node.restart(HintFixtures.RUN + 1);
+
+        node.storage.entries(Space.HINTS).firstEntry().getValue()[9] ^= 4;
+        assertThat(node.hints.stored().reread()).isTrue();
+
+        assertThatThrownBy(() -> node.hintedValues("k")).hasMessageContaining("cannot be read");
+    }
+
+    @Test
+    void an_unreadable_hint_keeps_every_actor_from_being_retired() {
+        storeThreeAndCorruptTheSecond();
+        node.restart(HintFixtures.RUN + 1);
+
+        assertThat(node.hints.mayContainDotsOf(incarnation -> incarnation == 123))
+                .isTrue();
+    }
+
+    @Test
+    void the_version_of_a_hint_that_was_unreadable_at_the_start_is_not_reused() {
+        node.storeHint(A, "k", 1, "one");
+        byte[] hint = node.storage.entries(Space.HINTS).firstEntry().getValue();
+        hint[9] ^= 4;
+        node.restart(HintFixtures.RUN + 1);
+        hint[9] ^= 4;
+        node.hints.stored().reread();
+        Map<Long, byte[]> sent = versions(node.hintsFor(A));
+
+        node.storeHint(A, "k", 2, "two");
+        node.hints.stored().remove(A, REPLICA, sent);
+
+        assertThat(node.hintedValues("k")).contains("two");
     }
 }

@@ -25,7 +25,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A node that has only the registers of one partition. The test sets its slots, and holds back its syncs. */
-final class ScriptedRegisterHost implements RegisterContext {
+public final class ScriptedRegisterHost implements RegisterContext {
     static final ReplicaId PARTITION = new ReplicaId(1, 0);
 
     /** The requests and responses that this node has sent. */
@@ -53,7 +53,7 @@ final class ScriptedRegisterHost implements RegisterContext {
     private RegisterSlots slots;
 
     /** Adds the node to the network. */
-    ScriptedRegisterHost(TestWorld world, Map<NodeId, ScriptedRegisterHost> network) {
+    public ScriptedRegisterHost(TestWorld world, Map<NodeId, ScriptedRegisterHost> network) {
         this.self = new NodeId(network.size() + 1);
         this.world = world;
         this.network = network;

@@ -3,7 +3,13 @@ package io.whorl.core.repair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.message.TransferMessage;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.repair.RepairTestCluster.RepairTestNode;
+import io.whorl.core.replica.Replica;
+import io.whorl.core.replica.StreamPages;
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.DotSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -74,5 +80,54 @@ class PeerRepairTest {
         behind.connect(second);
         cluster.run(8);
         assertRepaired();
+    }
+
+    @Test
+    void a_restarted_peer_is_not_trusted_to_have_what_it_had() {
+        first.replica(0)
+                .write(new byte[1], Mutation.delete(DotSet.range(new Actor(99, 0, ActorRole.REPLICA), 1, 1)), 1);
+        cluster.run(10);
+        RepairExchange exchange =
+                first.repair.exchanges(first.replica(0).id()).iterator().next();
+        assertThat(exchange.hasToPush()).isFalse();
+
+        second.kill();
+        second.start();
+        second.connect(first);
+
+        assertThat(exchange.hasToPush()).isTrue();
+        assertThat(exchange.marks().peerDurable().isEmpty()).isTrue();
+    }
+
+    @Test
+    void a_replica_has_caught_up_only_after_the_last_response_of_a_pull() {
+        for (int i = 0; i < 3; i++) {
+            first.put(0, "large" + i, "v".repeat(1 << 20));
+        }
+        behind.kill();
+        behind.start();
+
+        behind.connect(first);
+        for (int step = 0; !behind.repair.isCaughtUp(behind.replica(0).id(), first.id); step++) {
+            assertThat(step).isLessThan(100_000);
+            cluster.run(0.0005);
+        }
+
+        assertRepaired();
+    }
+
+    @Test
+    void a_replica_with_an_unfinished_stream_accepts_no_partial_one() {
+        Replica replica = behind.replica(0);
+        replica.repair()
+                .receiveStreamed(second.id, second.replica(0).seen(), StreamPages.whole(second.replica(0), replica));
+
+        behind.connect(first);
+        cluster.run(5);
+
+        assertThat(cluster.sent.stream()
+                        .filter(sent -> sent.from() == behind && sent.is(TransferMessage.Pull.class))
+                        .map(sent -> ((TransferMessage.Pull) sent.message()).acceptsStream()))
+                .containsOnly(false);
     }
 }

@@ -7,6 +7,7 @@ import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.TransferMessage;
+import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.repair.RepairTestCluster.RepairTestNode;
 import io.whorl.core.replica.Replica;
@@ -15,6 +16,7 @@ import io.whorl.core.replica.StreamedRange;
 import io.whorl.core.version.DotSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -398,6 +400,53 @@ class StreamReceiverTest {
         stream.step(receiver);
 
         assertThat(receiver.replica(0).store().lastOwnContext()).isPositive();
+    }
+
+    @Test
+    void a_replica_has_not_caught_up_before_the_last_page() {
+        cluster.batchBytes = 125;
+        fallBehind();
+        receiver.kill();
+        receiver.start();
+
+        runUntilPages(10);
+
+        assertThat(receiver.repair.isCaughtUp(receiver.replica(0).id(), source.id))
+                .isFalse();
+    }
+
+    @Test
+    void a_stream_is_settled_if_its_source_stops_being_a_peer() {
+        cluster.batchBytes = 125;
+        fallBehind();
+        runUntilPages(10);
+
+        receiver.repair.setPeers(receiver.replica(0).id(), new ReplicaPeers(Set.of(), Set.of(), Set.of(), Set.of()));
+        cluster.run(5);
+
+        assertThat(receiver.replica(0).repair().hasUnfinishedStream()).isFalse();
+        assertThat(receiver.replica(0).seen().size())
+                .isEqualTo(keys(receiver.replica(0)).size());
+    }
+
+    @Test
+    void a_stream_starts_over_when_the_source_has_found_damage() {
+        cluster.batchBytes = 125;
+        fallBehind();
+        runUntilPages(10);
+        cluster.loses = sent -> {
+            if (sent.message() instanceof TransferMessage.Stream request) {
+                source.send(receiver.id, request.reject(RejectionReason.IN_DOUBT, "damage"));
+            }
+            return sent.is(TransferMessage.Stream.class);
+        };
+
+        cluster.run(0.1);
+        assertThat(receiver.count(Counter.STREAMS_RESTARTED)).isOne();
+
+        cluster.loses = sent -> false;
+        cluster.run(10);
+        assertConverged();
     }
 
     private StreamReceiver newStream() {

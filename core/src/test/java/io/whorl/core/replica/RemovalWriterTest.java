@@ -156,6 +156,63 @@ class RemovalWriterTest {
                 .isEqualTo(DotSet.of(write.dot()));
     }
 
+    @Test
+    void a_removal_does_not_cover_the_future_writes_of_its_replica() {
+        Replica local = open(1, Conflicts.SIBLINGS);
+        Actor actor = put(local, "old").dot().actor();
+
+        LocalWriteResult removal = local.remove(KEY, DotSet.range(actor, 1, 50), sibling -> false);
+
+        assertThat(removal.history()).isEqualTo(local.seen());
+    }
+
+    @Test
+    void a_delete_overtaken_by_the_context_of_a_removal_is_given_the_earlier_siblings() {
+        Replica local = open(1, Conflicts.SIBLINGS);
+        Dot old = put(local, "old").dot();
+        LocalWriteResult delete = open(2, Conflicts.SIBLINGS).write(KEY, Mutation.delete(), 2);
+
+        local.remove(KEY, delete.history(), sibling -> false);
+
+        assertThat(local.receive(incoming(delete)).concurrent().record().siblingDots())
+                .isEqualTo(DotSet.of(old));
+    }
+
+    @Test
+    void the_report_to_an_overtaken_batch_does_not_cover_later_writes() {
+        Replica local = open(1, Conflicts.SIBLINGS);
+        put(local, "old");
+        LocalWriteResult delete = open(2, Conflicts.SIBLINGS).write(KEY, Mutation.delete(), 2);
+        Dot later = local.write(KEY, Mutation.put(bytes("later"), delete.history(), 0), 3)
+                .dot();
+
+        BatchMergeResult report = local.receiveBatch(List.of(incoming(delete)));
+
+        assertThat(report.concurrent()
+                        .get(0)
+                        .record()
+                        .fill(report.bases())
+                        .history()
+                        .contains(later))
+                .isFalse();
+    }
+
+    @Test
+    void a_delete_is_not_overtaken_by_the_stream_of_other_keys() {
+        Replica local = open(1, Conflicts.SIBLINGS);
+        Replica remote = open(2, Conflicts.SIBLINGS);
+        LocalWriteResult delete = remote.write(KEY, Mutation.delete(), 2);
+        local.write(KEY, Mutation.put(bytes("later"), delete.history(), 0), 3);
+        for (String key : List.of("a", "b")) {
+            local.write(bytes(key), Mutation.put(bytes("v"), 0), 4);
+            remote.write(bytes(key), Mutation.put(bytes("w"), 0), 4);
+        }
+
+        local.repair().receiveStreamed(new NodeId(2), remote.seen(), StreamPages.next(remote, local, null, 1));
+
+        assertThat(local.receive(incoming(delete)).concurrent()).isNull();
+    }
+
     private static IncomingRecord incoming(LocalWriteResult written) {
         return new IncomingRecord(KEY, written.excerpt().filled(), DotSet.of(written.dot()));
     }

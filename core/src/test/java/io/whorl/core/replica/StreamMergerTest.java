@@ -157,6 +157,65 @@ class StreamMergerTest {
         assertThat(StoredReplicas.isStored(storage, ID)).isTrue();
     }
 
+    @Test
+    void a_replica_reports_for_a_retirement_only_after_its_stream_has_finished() {
+        put(source, "a");
+        receivePage(null);
+        assertThat(receiver.maintenance().retirementReport(0, incarnation -> true))
+                .isEmpty();
+
+        receiver.repair().finishStream(PEER, source.seen());
+
+        assertThat(receiver.maintenance().retirementReport(0, incarnation -> true))
+                .isPresent();
+    }
+
+    @Test
+    void settling_starts_again_if_another_stream_is_abandoned() {
+        List.of("b", "c").forEach(key -> put(source, key));
+        receivePage(receivePage(null));
+        receiver.repair().abandonStream(PEER);
+        receiver.repair().settle(ONE_KEY);
+        put(source, "a");
+        receivePage(null);
+        receiver.repair().abandonStream(PEER);
+
+        settle();
+
+        assertThat(receiver.seen()).isEqualTo(source.seen());
+    }
+
+    @Test
+    void the_end_of_one_stream_does_not_settle_an_abandoned_one() {
+        Dot streamed = put(source, "a");
+        receivePage(null);
+        receiver.repair().abandonStream(PEER);
+        receiver.repair().dissolveRanges(10);
+
+        receiver.repair().finishStream(new NodeId(8), DotSet.empty());
+        receiver = open(storage, 3);
+        settle();
+
+        assertThat(receiver.seen().contains(streamed)).isTrue();
+    }
+
+    @Test
+    void the_context_of_a_range_survives_settling_and_a_restart() {
+        IncomingRecord replaced = streamReplacementAndRestart();
+        settle();
+        receiver = open(storage, 4);
+
+        receiver.receive(replaced);
+
+        assertThat(stored("a").siblings()).hasSize(1);
+    }
+
+    private void settle() {
+        while (receiver.repair().isUnsettled()) {
+            receiver.repair().settle(ONE_KEY);
+        }
+    }
+
     /** Streams a value that has replaced another, and restarts the receiver. Returns the replaced value. */
     private IncomingRecord streamReplacementAndRestart() {
         IncomingRecord replaced = incoming("a", put(source, "a"));

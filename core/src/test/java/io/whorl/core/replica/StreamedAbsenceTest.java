@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.message.value.AcknowledgementContent;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
@@ -97,6 +99,39 @@ class StreamedAbsenceTest {
         assertThat(source.repair().missing(receiver.seen(), ALL_KEYS).entries())
                 .as("the delete is still pulled")
                 .isNotEmpty();
+    }
+
+    @Test
+    void a_deleted_put_stays_deleted_if_it_arrives_in_a_batch() {
+        deletedAtTheSourceButNotBehind("a");
+        receivePage(null, ALL_KEYS);
+
+        receiver.receiveBatch(List.of(incoming(behind, "a", behind.seen())));
+
+        assertThat(siblings(receiver, "a")).isZero();
+    }
+
+    @Test
+    void a_deleted_put_stays_deleted_if_the_message_of_its_coordinator_is_late() {
+        receiver.receive(incoming(source, "earlier", put(source, "earlier").dots()));
+        RecordExcerpt late = put(source, "a").excerpt();
+        source.write(bytes("a"), Mutation.delete(), 2);
+        receivePage(null, ALL_KEYS);
+
+        receiver.receive(new ReplicaMessage.Replicate(
+                1,
+                ID,
+                BUCKET.fingerprint(),
+                bytes("a"),
+                late.record(),
+                late.bases(),
+                null,
+                0,
+                false,
+                AcknowledgementContent.NONE,
+                false));
+
+        assertThat(siblings(receiver, "a")).isZero();
     }
 
     private void deletedAtTheSourceButNotBehind(String key) {

@@ -2,8 +2,10 @@ package io.whorl.core.coordinate.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.ReplicaMessage.Replicate;
 import io.whorl.core.message.value.AcknowledgementContent;
+import io.whorl.core.replica.BatchMergeResult;
 import io.whorl.core.replica.RecordExcerpt;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.Actor;
@@ -51,5 +53,30 @@ class ConflictReportCacheTest {
         assertThat(cache.reportFor(INCARNATION, message(2, true), null)).isNull();
         assertThat(cache.reportFor(INCARNATION + 1, message(1, true), null)).isNull();
         assertThat(cache.reportFor(INCARNATION, message(1, false), report)).isNull();
+    }
+
+    @Test
+    void a_report_keeps_its_context() {
+        DotSet bases = DotSet.range(dot.actor(), 1, 5);
+
+        assertThat(cache.reportFor(INCARNATION, message(1, true), new RecordExcerpt(report.record(), bases))
+                        .bases())
+                .isEqualTo(bases);
+    }
+
+    @Test
+    void the_report_for_a_batch_is_repeated_only_to_its_sender() {
+        ReplicaMessage.ReplicateAll batch =
+                new ReplicaMessage.ReplicateAll(1, new ReplicaId(1, 0), 0, List.of(), DotSet.empty(), 1, true);
+        BatchMergeResult first = new BatchMergeResult(
+                true,
+                List.of(new ReplicaMessage.KeyedRecord(new byte[1], report.record(), DotSet.empty())),
+                DotSet.empty());
+        BatchMergeResult nothing = new BatchMergeResult(false, List.of(), DotSet.empty());
+
+        cache.reportFor(INCARNATION, batch, first);
+
+        assertThat(cache.reportFor(INCARNATION, batch, nothing)).isSameAs(first);
+        assertThat(cache.reportFor(INCARNATION + 1, batch, nothing)).isSameAs(nothing);
     }
 }

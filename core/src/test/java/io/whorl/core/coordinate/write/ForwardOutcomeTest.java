@@ -124,4 +124,15 @@ class ForwardOutcomeTest extends OnePartitionFixture {
         assertThat(update.failure).isNull();
         assertThat(replica(nodes.get(0)).current(KEY).siblings()).hasSize(1);
     }
+
+    @Test
+    void a_forward_in_flight_has_an_unknown_outcome_when_its_node_stops() {
+        RecordingCallback<WriteResult> put = forward();
+
+        nodes.get(3).close();
+        world.until(put::isDone);
+
+        assertThat(put.failure.kind()).isEqualTo(FailureType.NODE_CLOSED);
+        assertThat(put.failure.outcome()).isEqualTo(Outcome.UNKNOWN);
+    }
 }

@@ -140,6 +140,21 @@ class UntrustedContextTest {
         assertThat(replicaNodes.get(0).values(bucket, "k", 3)).containsExactlyInAnyOrder("v", "w");
     }
 
+    @Test
+    void the_context_of_a_delete_is_verified_by_a_majority_although_reads_ask_one_replica() {
+        BucketDefinition fast = nodes.get(0)
+                .bucket("fast", BucketOptions.builder().readQuorum(1).build());
+        world.run(3_000);
+        List<WorldNode> replicaNodes = TestPreferenceList.replicaNodes(nodes, fast, "k");
+        WorldNode late = replicaNodes.get(2);
+        world.loses = message -> message.to() == late && message.is(ReplicaMessage.Replicate.class);
+        DotSet context = replicaNodes.get(0).put(fast, "k", "v").result.history();
+
+        world.until(late.write(fast, "k", new Mutation.DeleteMutation(context, true), 0)::isDone);
+
+        assertThat(late.values(fast, "k", 3)).isEmpty();
+    }
+
     private ReadResult read(WorldNode node) {
         RecordingCallback<ReadResult> answer = node.read(bucket, "k", 3);
         world.until(answer::isDone);

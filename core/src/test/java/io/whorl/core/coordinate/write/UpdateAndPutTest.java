@@ -282,4 +282,16 @@ class UpdateAndPutTest extends KeyRaceFixture {
 
         assertThat(first.values(bucket, KEY, 3)).containsExactlyInAnyOrder("lamp", "book+pen");
     }
+
+    @Test
+    void a_batch_replaces_a_missed_value_from_a_clock_that_is_ahead() {
+        startEmpty(BucketOptions.builder());
+        first.clockOffset = 30_000;
+        world.loses = message -> message.to() == second && isWrite(message);
+        long missed = first.put(bucket, KEY, "book").result.timestamp();
+
+        assertThat(await(writeInBatch(second, PUT)).result.timestamp()).isGreaterThan(missed);
+
+        assertValues("lamp");
+    }
 }

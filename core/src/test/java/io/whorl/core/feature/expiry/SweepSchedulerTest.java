@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
 import io.whorl.core.message.value.Mutation;
@@ -374,6 +375,27 @@ class SweepSchedulerTest {
         world.run(25_000);
 
         assertThat(full.storage.entries(Space.RECORDS)).hasSize(1);
+    }
+
+    @Test
+    void a_restarted_node_sweeps_an_overdue_value_only_after_its_peers_have_reported() {
+        TestWorld world = new TestWorld(4);
+        WorldNode node = world.cluster(2).get(0);
+        BucketDefinition bucket = node.bucket(
+                "b",
+                BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
+        node.write(bucket, "k", Mutation.put(new byte[1], node.node.clock().lower() + 120_000), 0);
+        world.run(100_000);
+        node.kill();
+        world.run(400_000);
+        world.loses = sent -> sent.is(RepairMessage.Summary.class);
+
+        node.start();
+        world.run(50_000);
+        assertThat(node.storage.entries(Space.RECORDS)).hasSize(1);
+
+        world.loses = sent -> false;
+        world.until(() -> node.storage.entries(Space.RECORDS).isEmpty());
     }
 
     /** Memory that is always nearly full, and admits every write. */

@@ -15,8 +15,10 @@ import io.whorl.core.message.value.Mutation;
 import io.whorl.core.meter.Counter;
 import io.whorl.core.node.request.KeyRequest.ReadRequest;
 import io.whorl.core.node.shard.Shard;
+import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.KeyHash;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageException;
@@ -25,6 +27,7 @@ import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.ByteKey;
+import io.whorl.core.version.HybridTimestamp;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -275,6 +278,31 @@ class DirectReaderTest {
         assertThat(shard.context.state().slots(bucket, partition()).isReader(node.id()))
                 .isTrue();
         assertThat(values(readThroughLane(CoordinatorOptions.of(0, SECOND)))).containsExactly("v");
+    }
+
+    @Test
+    void a_replica_that_falls_behind_serves_no_further_strict_read() {
+        start(3, BucketOptions.builder().readQuorum(1).quorums(Quorums.STRICT).build());
+        assertDirect();
+
+        replica().markBehind("it lacks writes");
+
+        assertThat(values(readThroughLane(CoordinatorOptions.of(0, SECOND)))).containsExactly("v");
+    }
+
+    @Test
+    void later_writes_are_newer_than_a_value_that_was_read() {
+        start(3, R1);
+        long ahead = HybridTimestamp.of(node.node.clock().upper() + 30_000, 0);
+        replica().write(WorldNode.bytes("k"), Mutation.put(WorldNode.bytes("v"), 0), ahead);
+
+        assertDirect();
+
+        assertThat(node.put(bucket, "other", "v").result.timestamp()).isGreaterThan(ahead);
+    }
+
+    private Replica replica() {
+        return shard().context.replicas().get(new ReplicaId(bucket.number(), partition()));
     }
 
     private int partition() {

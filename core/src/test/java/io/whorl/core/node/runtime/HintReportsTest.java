@@ -51,6 +51,14 @@ class HintReportsTest {
         assertThat(reports.mayHintsBeInFlight(now)).isFalse();
     }
 
+    @Test
+    void an_old_report_does_not_show_that_no_hints_are_left() {
+        reportNoHints(1);
+
+        assertThat(reports.haveAllReportedNone(SECOND, now + SECOND)).isTrue();
+        assertThat(reports.haveAllReportedNone(SECOND, now + SECOND + 1)).isFalse();
+    }
+
     private void reportNoHints(int seconds) {
         for (int i = 0; i < seconds; i++) {
             now += SECOND;

@@ -17,6 +17,7 @@ import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.BoundContext;
 import io.whorl.core.version.DotSet;
 import io.whorl.core.version.DotSetCodec;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +119,50 @@ class RetirementCoordinatorTest {
         world.loses = sent -> false;
         restartUntilRetired(nodes, bucket, incarnation);
         assertThat(nodes.get(1).values(bucket, "k", 0)).containsExactly("v");
+    }
+
+    @Test
+    void a_freeze_has_no_running_incarnation_and_one_id_that_identifies_it() {
+        List<WorldNode> nodes = cluster(3);
+
+        List<Long> ended = restartWithoutRetirements(nodes);
+        world.until(() -> retirements(nodes.get(0)).freeze().isPresent());
+
+        assertThat(retirements(nodes.get(0)).freeze().orElseThrow().incarnations())
+                .doesNotContain(
+                        nodes.get(0).node.incarnation(),
+                        nodes.get(1).node.incarnation(),
+                        nodes.get(2).node.incarnation())
+                .filteredOn(incarnation -> !ended.contains(incarnation))
+                .hasSize(1);
+    }
+
+    @Test
+    void the_late_reports_of_an_earlier_attempt_do_not_count() {
+        List<WorldNode> nodes = cluster(3);
+        world.delays = sent -> sent.is(RetirementMessage.FreezeReport.class) ? 600 * TestWorld.MILLISECOND : 0;
+        restartWithoutRetirements(nodes);
+
+        world.run(10_000);
+        assertThat(world.sent)
+                .noneMatch(sent -> sent.envelope().message() instanceof RetirementMessage.FreezeReportRequest request
+                        && request.freeze() != 0);
+
+        world.delays = sent -> 0;
+        world.until(() -> retirements(nodes.get(0)).freeze().isPresent());
+    }
+
+    /** Returns the incarnations that have ended. */
+    private List<Long> restartWithoutRetirements(List<WorldNode> nodes) {
+        BucketDefinition bucket = nodes.get(0).bucket("b", BucketOptions.defaults());
+        List<Long> ended = new ArrayList<>();
+        world.loses = sent -> sent.is(RetirementMessage.class);
+        for (int i = 0; i < 9; i++) {
+            ended.add(nodes.get(i % 3).node.incarnation());
+            restart(nodes.get(i % 3), bucket, "k");
+        }
+        world.loses = sent -> false;
+        return ended;
     }
 
     private void restartUntilRetired(List<WorldNode> nodes, BucketDefinition bucket, long incarnation) {

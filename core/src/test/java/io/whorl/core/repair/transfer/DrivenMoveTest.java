@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.core.message.MoveMessage;
+import io.whorl.core.node.request.KeyRequest;
+import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.DotSet;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -205,5 +209,75 @@ class DrivenMoveTest extends MoverFixture {
         assertThat(sent(MoveMessage.SeenSetsResponse.class))
                 .singleElement()
                 .matches(response -> response.replicas().isEmpty());
+    }
+
+    @Test
+    void an_old_owner_that_restarts_after_its_stop_serves_no_reads() {
+        start(4, quorums(3, 1, 3));
+        WorldNode owner = nodes.get(0);
+        owner.put(bucket, "k", "v");
+        deliverOnly();
+        beginLeave();
+        inform(owner);
+        send(owner, new MoveMessage.SeenSetsRequest(0, slotsEpoch(), true));
+
+        owner.kill();
+        owner.start();
+        world.until(() -> owner.ready);
+        world.run(100);
+
+        assertThat(shard(owner).hasStopped(0)).isTrue();
+        assertThat(call(owner, new KeyRequest.ReadRequest(KEY), 1).result).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"z0", "z1"})
+    void a_slot_that_changes_its_zone_waits_for_the_replicas_of_both(String zone) {
+        startWithLocalWrites(5, quorums(4, 2, 2));
+        beginMove(new ClusterChange.Leave(world.node(1).id()));
+        runOnDriver();
+
+        assertWaitsFor(node -> node != world.node(1) && state.zoneOf(node.id()).equals(zone));
+    }
+
+    @Test
+    void an_added_slot_waits_for_the_local_writes_of_its_zone() {
+        startWithLocalWrites(4, quorums(3, 1, 2));
+        beginMove(new ClusterChange.ChangeBucket("b0", quorums(4, 1, 2)));
+        runOnDriver();
+
+        assertWaitsFor(this::isInZoneOfDriver);
+    }
+
+    @Test
+    void a_slot_is_removed_only_once_its_zone_has_its_writes() {
+        startWithLocalWrites(4, quorums(4, 1, 1));
+        beginLeave();
+        runOnDriver();
+
+        assertWaitsFor(this::isInZoneOfDriver);
+    }
+
+    private void startWithLocalWrites(int count, BucketOptions options) {
+        zones = 2;
+        start(count, options);
+        call(nodes.get(0), new KeyRequest.WriteRequest(KEY, PUT), ReplicaSlots.LOCAL_QUORUM);
+        world.run(1_000);
+        state = nodes.get(0).node.state().orElseThrow();
+    }
+
+    private boolean isInZoneOfDriver(WorldNode node) {
+        return state.zoneOf(node.id()).equals(state.zoneOf(self.id()));
+    }
+
+    private void assertWaitsFor(Predicate<WorldNode> late) {
+        DotSet seen = replica(self).seen();
+        otherReaders().stream().filter(late.negate()).forEach(node -> receive(node, response(seen, seen, true)));
+        world.run(100);
+        assertThat(isFinished).isFalse();
+
+        otherReaders().forEach(node -> receive(node, response(seen, seen, true)));
+        world.run(100);
+        assertThat(isFinished).isTrue();
     }
 }

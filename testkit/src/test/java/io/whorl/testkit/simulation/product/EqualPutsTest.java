@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.BucketOperations;
 import io.whorl.api.Bucket;
+import io.whorl.api.CausalContext;
 import io.whorl.api.Codec;
 import io.whorl.api.CompositeKey;
 import io.whorl.api.Resolver;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -90,6 +92,23 @@ class EqualPutsTest {
                     });
             stock.resolvedBy(Resolver.latest()).update(KEY, old -> 7);
             assertThat(stock.fetch(KEY).values()).containsExactly(7);
+        });
+    }
+
+    @Test
+    void an_update_waits_for_the_write_that_removes_new_siblings() {
+        VirtualTime.run(world -> {
+            Bucket<CompositeKey<String, String>, Integer> stock =
+                    stock(world.cluster("simulated").nodes(1).start().node(0));
+            CausalContext absent = stock.fetch(KEY).context();
+            stock.put(KEY, 1, absent);
+            stock.put(KEY, 2, absent);
+            world.spawn("writer", () -> {
+                world.sleep(Duration.ofMillis(100));
+                stock.put(KEY, 5);
+            });
+
+            assertThat(stock.update(KEY, old -> old.orElseThrow() + 1)).isEqualTo(6);
         });
     }
 }

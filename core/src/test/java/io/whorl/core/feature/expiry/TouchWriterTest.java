@@ -1,0 +1,31 @@
+package io.whorl.core.feature.expiry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.api.BucketOptions;
+import io.whorl.api.Conflicts;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.message.value.Mutation;
+import io.whorl.core.replica.QuorumRecord;
+import io.whorl.core.replica.Replica;
+import io.whorl.core.testing.OnePartitionFixture;
+import io.whorl.core.version.Record;
+import org.junit.jupiter.api.Test;
+
+class TouchWriterTest extends OnePartitionFixture {
+
+    @Test
+    void a_value_that_a_later_write_hides_is_not_touched() {
+        start(2, BucketOptions.builder().conflicts(Conflicts.LAST_WRITE_WINS).build());
+        Replica replica = replica(nodes.get(0));
+        Record read = replica.write(KEY, PUT, 1)
+                .excerpt()
+                .filled()
+                .join(replica(nodes.get(1)).write(KEY, PUT, 2).excerpt().filled());
+        Mutation.TouchMutation touch =
+                Mutation.touch(read.newestFirst().get(1), read.siblings(), read.history(), 5_000);
+
+        assertThat(new TouchWriter(replica, PlantedBugs.NONE).touch(KEY, touch, new QuorumRecord(read, 0, true, true)))
+                .isEmpty();
+    }
+}
