@@ -348,7 +348,7 @@ public final class ReplicaKeys {
 
     /** Removes the origins of all replicas. */
     public static void eraseOrigins(WriteBatch batch) {
-        byte[] prefix = {ORIGIN};
+        byte[] prefix = ofAllReplicas(ORIGIN);
         batch.deleteRange(Space.META, prefix, ByteKey.endOfPrefix(prefix));
     }
 
@@ -482,7 +482,7 @@ public final class ReplicaKeys {
     }
 
     private static void collect(StorageEngine storage, byte tag, int length, TreeSet<ReplicaId> replicas) {
-        byte[] prefix = {tag};
+        byte[] prefix = ofAllReplicas(tag);
         try (StorageEngine.Cursor cursor = storage.scan(Space.META, prefix, ByteKey.endOfPrefix(prefix))) {
             while (cursor.next()) {
                 byte[] stored = cursor.key();
@@ -498,7 +498,7 @@ public final class ReplicaKeys {
      * first is read.
      */
     private static void collectOwnContexts(StorageEngine storage, TreeSet<ReplicaId> replicas) {
-        byte[] from = {OWN_CONTEXT};
+        byte[] from = ofAllReplicas(OWN_CONTEXT);
         byte[] end = ByteKey.endOfPrefix(from);
         while (true) {
             try (StorageEngine.Cursor cursor = storage.scan(Space.META, from, end)) {
@@ -506,13 +506,18 @@ public final class ReplicaKeys {
                     return;
                 }
                 byte[] key = cursor.key();
-                boolean isOwnContext = key.length > REPLICA_BYTES; // the node's own entries are shorter
-                if (isOwnContext) {
-                    replicaAt(key, 1).ifPresent(replicas::add);
-                }
-                from = isOwnContext ? ByteKey.endOfPrefix(Arrays.copyOf(key, 1 + REPLICA_BYTES)) : ByteKey.after(key);
+                replicaAt(key, 1).ifPresent(replicas::add);
+                from = ByteKey.endOfPrefix(Arrays.copyOf(key, 1 + REPLICA_BYTES));
             }
         }
+    }
+
+    /**
+     * Returns the prefix of all replicas' keys with the tag. The names of the node's own entries can begin with the same letter,
+     * so the prefix includes the first byte of a bucket's number, which is zero.
+     */
+    private static byte[] ofAllReplicas(byte tag) {
+        return new byte[] {tag, 0};
     }
 
     /** Returns an array with the tag and the replica, followed by {@code extraBytes} bytes for the caller to fill. */
