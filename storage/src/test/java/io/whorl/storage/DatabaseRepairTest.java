@@ -102,6 +102,7 @@ class DatabaseRepairTest {
             awaitGone(file);
             assertUnreadable(engine, 250);
             assertThatThrownBy(() -> engine.scan(space, key(200), null)).hasMessageContaining("were removed");
+            assertThatThrownBy(() -> engine.getPrefix(space, key(250))).hasMessageContaining("were removed");
             assertThat(engine.get(space, key(150))).isEqualTo(value(150, NEW));
             engine.apply(new WriteBatch().delete(Space.META, health));
 

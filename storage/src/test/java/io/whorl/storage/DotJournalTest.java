@@ -9,6 +9,7 @@ import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.storage.directory.DataDirectory;
+import io.whorl.storage.directory.FreeSpaceGuard;
 import io.whorl.storage.files.JournalPage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -242,6 +244,52 @@ class DotJournalTest {
         assertThatThrownBy(() -> open(directory))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll("journal", directory.toString(), "Keep the directory");
+    }
+
+    @Test
+    void an_unreadable_table_is_not_taken_for_the_end_of_the_journal() throws Exception {
+        open(directory).close();
+        try (RocksHandles rocks = RocksHandles.open(directory.resolve("rocks"), OPTIONS, memory, false)) {
+            byte[] page = JournalPage.encode(List.of(new WriteBatch.PutEntry(Space.DOTS, key(0, 1), incompressible())));
+            putAndDamage(rocks, rocks.journal(), new byte[Long.BYTES], page);
+
+            assertThatThrownBy(() -> journalOf(rocks)).hasMessageContaining("checksum");
+        }
+    }
+
+    @Test
+    void deletes_reach_a_dot_log_whose_first_block_is_unreadable() throws Exception {
+        open(directory).close();
+        try (RocksHandles rocks = RocksHandles.open(directory.resolve("rocks"), OPTIONS, memory, false)) {
+            putAndDamage(rocks, rocks.family(Space.DOTS), key(0, 1), incompressible());
+            DotJournal journal = journalOf(rocks);
+            journal.enable();
+
+            journal.apply(new WriteBatch().delete(Space.DOTS, key(0, 1)).changes());
+
+            assertThat(journal.get(key(0, 1))).isNull();
+        }
+    }
+
+    private DotJournal journalOf(RocksHandles rocks) throws RocksDBException, IOException {
+        StallAwareWriter writer =
+                new StallAwareWriter(rocks, new FreeSpaceGuard(directory, 0), new DataDirectory(directory).errors());
+        return new DotJournal(rocks, writer, memory.journalBytesPerEngine());
+    }
+
+    private static byte[] incompressible() {
+        byte[] value = new byte[8_000];
+        new Random(1).nextBytes(value);
+        return value;
+    }
+
+    private static void putAndDamage(RocksHandles rocks, ColumnFamilyHandle family, byte[] key, byte[] value)
+            throws RocksDBException, IOException {
+        rocks.db().put(family, key, value);
+        try (FlushOptions options = new FlushOptions()) {
+            rocks.db().flush(options, family);
+        }
+        TestDatabase.damageMiddle(rocks.pathOf(rocks.db().getLiveFilesMetaData().get(0)));
     }
 
     private List<Integer> entriesAndPages(Path path) throws RocksDBException {

@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks which data survives a restart after a clean shutdown, a crash, a power loss or a full disk. */
-@Tag("slow")
 @Tag("every-jdk")
 class RocksRecoveryTest {
 
@@ -28,6 +27,7 @@ class RocksRecoveryTest {
     Path temporary;
 
     @Test
+    @Tag("slow")
     void all_data_survives_a_clean_restart() {
         Path directory = temporary.resolve("data");
         for (int start = 0; start < 3; start++) {
@@ -44,6 +44,7 @@ class RocksRecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void a_killed_process_loses_no_applied_batch() throws Exception {
         Path directory = temporary.resolve("data");
         int applied = 0;
@@ -120,6 +121,7 @@ class RocksRecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void a_full_disk_is_reported_and_loses_no_data() throws Exception {
         Path disk = Files.createDirectory(temporary.resolve("disk"));
         List<String> smallDisk = SmallVolume.mountedAt(disk, 24);

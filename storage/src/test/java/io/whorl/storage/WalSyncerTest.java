@@ -157,4 +157,19 @@ class WalSyncerTest {
             assertThatThrownBy(() -> put(engine, 3)).hasMessageContaining("after a failed sync");
         }
     }
+
+    @Test
+    void a_close_whose_last_sync_fails_is_not_clean() {
+        try (RocksStorageEngine engine = open()) {
+            put(engine, 1);
+            logSync = db -> {
+                throw new RocksDBException("the disk is gone");
+            };
+        }
+
+        logSync = RocksDB::syncWal;
+        try (RocksStorageEngine engine = open()) {
+            assertThat(engine.previousShutdown()).isNotEqualTo(StorageEngine.PreviousShutdown.CLEAN);
+        }
+    }
 }

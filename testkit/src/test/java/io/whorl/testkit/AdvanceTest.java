@@ -10,6 +10,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.Lock;
 import io.whorl.api.LockHeldException;
+import io.whorl.api.ReadOptions;
 import io.whorl.api.Registers;
 import io.whorl.api.WriteOptions;
 import io.whorl.support.Waits;
@@ -159,5 +160,21 @@ class AdvanceTest {
         first.close();
         assertThat(cluster.client()).isNotSameAs(first);
         assertThat(cluster.client().buckets()).containsKey("sessions");
+    }
+
+    @Test
+    void expires_a_value_on_a_node_that_cannot_learn_the_time_of_a_majority() {
+        sessions(0).put("alice", "signed in");
+        cluster.awaitConvergence();
+        for (int node = 0; node < 3; node++) {
+            cluster.stop(node);
+        }
+        cluster.restart(0);
+        Bucket<String, String> local = sessions(0).with(ReadOptions.quorum(1));
+        assertThat(local.get("alice")).isPresent();
+
+        cluster.advance(Duration.ofMinutes(31));
+
+        assertThat(local.get("alice")).isEmpty();
     }
 }

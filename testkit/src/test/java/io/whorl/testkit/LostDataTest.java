@@ -14,7 +14,6 @@ import io.whorl.api.NodeEvent;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -22,7 +21,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * Tests the loss of a member that has the last copy of some data. Plans predict the loss, and every node reports it
  * afterwards.
  */
-@Tag("slow")
 class LostDataTest {
     private static final int KEYS = 600;
 

@@ -6,19 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.Whorl;
+import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.ChangeRefusedException;
 import io.whorl.api.Codec;
+import io.whorl.api.DataLoss;
 import io.whorl.api.Held;
 import io.whorl.api.Registers;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The command line's {@code LostRegionDrillTest} covers the loss of one of two zones. */
-@Tag("slow")
 class LostZoneTest {
     @Test
     void registers_outlive_one_of_three_zones_without_an_accepted_loss() {
@@ -100,6 +100,21 @@ class LostZoneTest {
             assertThatExceptionOfType(ChangeRefusedException.class)
                     .isThrownBy(() -> cluster.node(0).removeZone("rome"))
                     .withMessageContaining("the zones are [berlin, paris]");
+        }
+    }
+
+    @Test
+    void the_plan_to_remove_a_zone_names_the_bucket_that_loses_data() {
+        try (TestCluster cluster =
+                TestCluster.builder(2).zones("berlin", "paris").partitions(4).start()) {
+            Whorl node = cluster.node(0);
+            node.createBucket("single", BucketOptions.builder().replicas(1).build());
+            Bucket<Integer, Integer> single = node.bucket("single", Codec.int32(), Codec.int32());
+            IntStream.range(0, 50).forEach(key -> single.put(key, key));
+
+            await().untilAsserted(() -> assertThat(node.planRemoveZone("paris").losses())
+                    .map(DataLoss::bucket)
+                    .containsExactly("single"));
         }
     }
 }

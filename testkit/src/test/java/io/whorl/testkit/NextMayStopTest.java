@@ -11,12 +11,10 @@ import io.whorl.support.Waits;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests {@code nextMayStop}, which a rolling restart waits for between two nodes. */
-@Tag("slow")
 class NextMayStopTest {
 
     @RegisterExtension

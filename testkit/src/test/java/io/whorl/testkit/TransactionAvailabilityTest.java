@@ -24,12 +24,9 @@ import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests on virtual time that a transaction needs only the majorities of its own registers. */
-@Tag("slow")
-@Tag("background")
 class TransactionAvailabilityTest {
     private World world;
     private SimulatedCluster cluster;

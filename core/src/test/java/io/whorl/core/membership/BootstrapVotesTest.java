@@ -75,6 +75,26 @@ class BootstrapVotesTest {
         assertThat(contactPoints.isOwnAddress(SERVICE)).isFalse();
     }
 
+    @Test
+    void a_collector_that_has_received_a_vote_does_not_yield() {
+        start(Optional.of(2));
+        request(PEER);
+        assertThat(election.votesFor(STRANGER.id(), true)).isTrue();
+
+        election.recordVote(PEER);
+
+        assertThat(election.votesFor(STRANGER.id(), true)).isFalse();
+    }
+
+    @Test
+    void a_vote_counts_only_for_the_last_node_at_an_address_and_while_it_is_connected() {
+        start(Optional.of(3));
+        Member successor = Member.of(new NodeId(9), PEER.address());
+        List.of(PEER, successor, LATE).forEach(election::recordVote);
+
+        assertThat(election.initialMembers(node -> !node.equals(LATE.id()))).containsExactly(SELF, successor);
+    }
+
     private void start(Optional<Integer> foundingNodes) {
         contactPoints = new ContactPoints(SELF.address(), List.of(SERVICE), foundingNodes);
         contactPoints.onResolved(SERVICE, List.of(SELF.address(), PEER.address(), LATE.address()));

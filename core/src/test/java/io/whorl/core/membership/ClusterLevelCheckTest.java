@@ -9,6 +9,7 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.feature.scan.QuorumScan.ScanRange;
 import io.whorl.core.feature.scan.QuorumScan.ScanResult;
 import io.whorl.core.message.AgreementMessage;
+import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.ScanMessage;
 import io.whorl.core.message.value.Failure;
 import io.whorl.core.message.value.Failure.FailureType;
@@ -202,5 +203,19 @@ class ClusterLevelCheckTest {
         world.until(unknown::isDone);
         assertThat(unknown.failure.kind()).isEqualTo(FailureType.CHANGE_REFUSED);
         assertThat(nodes).allMatch(node -> level(node) == ClusterLevel.FIRST);
+    }
+
+    @Test
+    void an_older_member_prevents_a_raise_while_it_is_leaving() {
+        List<WorldNode> nodes = upgraded(3);
+        WorldNode older = older(3, nodes);
+        older.start();
+        world.run(5_000);
+        nodes.get(0).bucket("b", BucketOptions.defaults());
+        world.loses = message -> message.is(MoveMessage.class);
+        older.change(new ClusterChange.Leave(older.id()));
+        world.run(100);
+
+        assertThat(raise(nodes.get(0)).failure.detail()).contains("upgrade [" + older.id());
     }
 }

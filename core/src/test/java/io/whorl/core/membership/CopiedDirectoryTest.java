@@ -1,8 +1,11 @@
 package io.whorl.core.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.membership.agreement.AgreementStore;
+import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.state.ClusterState;
@@ -148,6 +151,52 @@ class CopiedDirectoryTest {
         world.until(() -> copy.startFailure != null);
 
         assertThat(copy.node.monitor().phase().hasEnded()).isTrue();
+    }
+
+    @Test
+    void a_declared_copy_keeps_neither_the_id_nor_the_addresses_nor_the_positions_of_its_original() {
+        world.run(70_000);
+        TestStorage disk = disk(originals.get(0));
+        MembershipStore store = new MembershipStore(disk);
+        ClusterState original = store.state().orElseThrow();
+        assertThat(store.peerPositions()).isNotEmpty();
+
+        CopiedCluster.separate(disk, "test", "staging");
+
+        ClusterState copy = store.state().orElseThrow();
+        assertThat(copy.id()).isNotEqualTo(original.id());
+        assertThat(copy.members()).map(Member::address).doesNotContainAnyElementsOf(originals.get(0).contacts);
+        assertThat(copy.buckets()).contains(bucket);
+        assertThat(store.peerPositions()).isEmpty();
+    }
+
+    @Test
+    void an_undecided_proposal_does_not_lead_a_declared_copy_back_into_its_original() {
+        WorldNode voter = originals.get(0);
+        world.loses = sent -> sent.is(AgreementMessage.ProposalAccepted.class);
+        voter.createBucket("undecided", BucketOptions.defaults());
+        world.run(100);
+        TestStorage disk = disk(voter);
+
+        CopiedCluster.separate(disk, "test", "staging");
+
+        ClusterState copy = new MembershipStore(disk).state().orElseThrow();
+        assertThat(new AgreementStore(disk)
+                        .loadVoter(voter.id(), copy)
+                        .acceptor()
+                        .accepted())
+                .map(accepted -> accepted.state().id())
+                .contains(copy.id());
+    }
+
+    @Test
+    void a_directory_of_another_cluster_than_the_declared_one_stays_unchanged() {
+        TestStorage disk = disk(originals.get(0));
+        int batches = disk.batches();
+
+        assertThatThrownBy(() -> CopiedCluster.separate(disk, "other", "staging"))
+                .hasMessageContaining("copyOf names 'other'");
+        assertThat(disk.batches()).isEqualTo(batches);
     }
 
     private List<WorldNode> copies(int count) {

@@ -6,6 +6,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ClusterMessage;
+import io.whorl.core.message.Envelope;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Member;
@@ -338,6 +339,21 @@ class JoinHandlerTest {
                                 || message.is(AgreementMessage.ProposalAccepted.class)));
         nodes.get(0).storage.full = false;
         world.until(() -> stateOf(nodes.get(0)).equals(stateOf(nodes.get(1))));
+    }
+
+    @Test
+    void a_late_bootstrap_vote_does_not_replace_the_member_at_its_address() {
+        List<WorldNode> nodes = world.cluster(3);
+        WorldNode first = nodes.get(0);
+        WorldNode down = nodes.get(2);
+        down.kill();
+        world.run(1_000);
+
+        Member predecessor = Member.of(new NodeId(77), down.address);
+        first.receive(nodes.get(1), new Envelope(0, 0, new ClusterMessage.Vote(predecessor, first.address.toString())));
+        world.run(1_000);
+
+        assertThat(stateOf(first).unremovedIds()).contains(down.id()).doesNotContain(predecessor.id());
     }
 
     private WorldNode joining(int number, List<WorldNode> contacts) {

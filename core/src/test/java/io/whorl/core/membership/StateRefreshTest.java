@@ -3,6 +3,7 @@ package io.whorl.core.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.message.ChangeMessage;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.NodeId;
@@ -134,5 +135,20 @@ class StateRefreshTest {
         last.close();
         world.until(callback::isDone);
         assertThat(callback.failure.kind()).isEqualTo(FailureType.NODE_CLOSED);
+    }
+
+    @Test
+    void responses_to_an_earlier_refresh_do_not_count() {
+        world.until(findNewest(last)::isDone);
+        List<TestWorld.SentMessage> earlier = world.sent.stream()
+                .filter(sent -> sent.is(ChangeMessage.ChangeApplied.class))
+                .toList();
+        createWithoutNotifyingLast("missed");
+
+        earlier.forEach(world::deliver);
+        RecordingCallback<ClusterState> callback = findNewest(last);
+        world.until(callback::isDone);
+
+        assertThat(callback.result.bucket("missed")).isPresent();
     }
 }

@@ -26,7 +26,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests external changes to a data directory while its engine is open. */
-@Tag("slow")
 @Tag("every-jdk")
 @EnabledOnOs(
         value = {OS.LINUX, OS.MAC},
@@ -36,6 +35,7 @@ class DirectoryWatcherTest {
     Path temporary;
 
     @Test
+    @Tag("slow")
     void detects_a_deleted_directory_and_rejects_later_writes() throws Exception {
         Path directory = temporary.resolve("data");
         try (StorageEngine engine = StorageProcess.open(directory)) {
@@ -85,6 +85,7 @@ class DirectoryWatcherTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"LOCK", "FORMAT", "DURABLE", "OPENED", "rocks/CURRENT", "rocks/MANIFEST-", ".sst", ".log"})
+    @Tag("slow")
     void detects_a_single_deleted_file(String name) throws Exception {
         Path directory = temporary.resolve("data");
         try (StorageEngine engine = StorageProcess.open(directory)) {
@@ -105,6 +106,7 @@ class DirectoryWatcherTest {
     }
 
     @Test
+    @Tag("slow")
     void ignores_files_that_rocksdb_deletes_itself() throws Exception {
         Path directory = temporary.resolve("data");
         try (StorageEngine engine = StorageProcess.open(directory)) {

@@ -14,6 +14,8 @@ import io.whorl.core.message.DataMessage;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.MoveMessage;
+import io.whorl.core.message.RepairMessage;
+import io.whorl.core.message.TransferMessage;
 import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Layout;
@@ -191,6 +193,21 @@ class SafeStopCheckTest {
             drop(message -> message instanceof DataMessage.DataReport);
 
             assertWaits("has not reported");
+        });
+    }
+
+    @Test
+    void no_node_may_stop_while_a_member_catches_up_after_a_power_loss() {
+        VirtualTime.run(world -> {
+            start(world, 3, 3, true);
+            world.sleep(Duration.ofSeconds(5));
+            drop(message -> message instanceof RepairMessage || message instanceof TransferMessage);
+            cluster.hosts().get(2).crashAndLoseAllUnsynced();
+            cluster.startAll();
+            assertWaits("replicas of member");
+
+            drop(message -> false);
+            cluster.node(0).awaitNextMayStop(Duration.ofMinutes(2));
         });
     }
 

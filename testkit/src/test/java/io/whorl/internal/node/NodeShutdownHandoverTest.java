@@ -20,6 +20,7 @@ import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
@@ -174,6 +175,43 @@ class NodeShutdownHandoverTest {
 
             assertThatThrownBy(left::join).hasMessageContaining("before it had transferred all its data");
         });
+    }
+
+    @Test
+    void a_newcomer_is_not_ready_without_its_data_even_after_a_power_loss() {
+        run(3, () -> {
+            SimulatedHost joiner = joinWithStalledMoves();
+            joiner.crashAndLoseAllUnsynced();
+            joiner.startIfDown();
+            world.sleep(Duration.ofSeconds(25));
+
+            assertThat(cluster.node(3).isEphemeralNewcomer()).isTrue();
+            assertThat(cluster.node(3).ready()).isNotDone();
+        });
+    }
+
+    @Test
+    void a_newcomer_whose_start_is_interrupted_leaves_before_it_stops() {
+        run(3, () -> {
+            SimulatedHost joiner = joinWithStalledMoves();
+            joiner.permitLeaving();
+
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(cluster.node(3)::awaitReady).hasMessageContaining("was interrupted");
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(state().has(joiner.id(), Member.MembershipStatus.ACTIVE)).isFalse();
+        });
+    }
+
+    private SimulatedHost joinWithStalledMoves() throws InterruptedException {
+        stallMoves();
+        SimulatedHost joiner = cluster.registry().all().get(3);
+        joiner.putInService(cluster.joiningConfig(3, cluster.hosts(), Optional.empty()));
+        joiner.startIfDown();
+        world.await("the newcomer is admitted", joiner::isReady);
+        world.sleep(SECOND);
+        return joiner;
     }
 
     private void run(int replicas, World.Task script) {

@@ -165,6 +165,37 @@ class VoterTest {
                         StorageException.class, e -> assertThat(e.kind()).isEqualTo(StorageErrorType.CORRUPTION));
     }
 
+    @Test
+    void a_higher_acceptance_in_a_later_promise_replaces_a_lower_one() {
+        Proposal proposal = Proposal.of(ballot(5, ONE), SECOND, List.of(ONE, TWO, THREE))
+                .on(ONE, new Promise(2, ballot(5, ONE), Optional.of(new Acceptance(ballot(1, ONE), SECOND))))
+                .on(TWO, new Promise(2, ballot(5, ONE), Optional.of(new Acceptance(ballot(3, TWO), OTHER))));
+
+        assertThat(proposal.propose().state()).isEqualTo(OTHER);
+    }
+
+    @Test
+    void each_phase_needs_the_responses_of_a_majority_of_different_voters() {
+        Promise promise = new Promise(2, ballot(5, ONE), Optional.empty());
+        ProposalAccepted accepted = new ProposalAccepted(2, ballot(5, ONE));
+
+        Proposal proposal = Proposal.of(ballot(5, ONE), SECOND, List.of(ONE, TWO, THREE))
+                .on(ONE, promise)
+                .on(ONE, promise);
+        assertThat(proposal.phase()).isEqualTo(ProposalPhase.PREPARING);
+
+        proposal = proposal.on(TWO, promise).on(THREE, accepted).on(THREE, accepted);
+        assertThat(proposal.phase()).isEqualTo(ProposalPhase.PROPOSING);
+        assertThat(proposal.on(ONE, accepted).phase()).isEqualTo(ProposalPhase.CHOSEN);
+    }
+
+    @Test
+    void a_promise_does_not_erase_the_accepted_proposal() {
+        Acceptor acceptor = Acceptor.of(2).accept(ballot(1, TWO), SECOND).promise(ballot(2, THREE));
+
+        assertThat(acceptor.accepted()).contains(new Acceptance(ballot(1, TWO), SECOND));
+    }
+
     private static Voter promised(Voter voter, Ballot ballot) {
         return voter.withAcceptor(((VoterReaction.StoreAndReply)
                         voter.on(new Prepare(voter.acceptor().epoch(), ballot)))

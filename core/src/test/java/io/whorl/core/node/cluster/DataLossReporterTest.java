@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.DataLoss;
 import io.whorl.api.NodeEvent;
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.DataMessage;
 import io.whorl.core.message.LivenessMessage;
 import io.whorl.core.ring.BucketDefinition;
@@ -89,6 +90,19 @@ class DataLossReporterTest {
                         .singleElement()
                         .satisfies(loss -> assertThat(loss.holders())
                                 .containsExactly(absent.id().toString())));
+    }
+
+    @Test
+    void a_node_finds_a_loss_in_its_first_state_without_a_report() {
+        world.run(1_000);
+        world.loses = message -> message.is(DataMessage.KnownLosses.class);
+        absent.kill();
+        WorldNode successor = world.node(5).contacts(witness);
+        successor.options = config -> config.with(NodeOptions.REPLACES, absent.id());
+
+        start(successor);
+
+        assertThat(losses(successor)).hasSize(1).isEqualTo(losses(witness));
     }
 
     /** Removes a member, and waits until the cluster state shows no trace of the loss. */

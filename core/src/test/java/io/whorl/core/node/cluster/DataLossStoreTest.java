@@ -135,4 +135,19 @@ class DataLossStoreTest {
 
         assertThat(store.isLost(new ReplicaId(bucket.number(), 1))).isTrue();
     }
+
+    @Test
+    void a_loss_by_another_member_in_the_same_partition_is_a_new_loss() {
+        assertThat(storeWithLoss(1).contains(new LostPartitions(bucket, List.of(1), List.of(new NodeId(2)))))
+                .isFalse();
+    }
+
+    @Test
+    void an_acceptance_does_not_cover_another_bucket() {
+        DataLossStore store = storeWithLoss(1);
+        BucketDefinition other = new BucketDefinition(2, "orders", BucketOptions.defaults());
+
+        assertThat(store.accept(other, OptionalInt.empty(), state)).isZero();
+        assertThat(store.all()).containsExactly(loss(1, 10));
+    }
 }

@@ -18,6 +18,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DowntimeTrackerTest {
     private static final long MAX_DOWNTIME = 100;
@@ -111,5 +113,22 @@ class DowntimeTrackerTest {
         check(0, statuses);
 
         assertThat(check(1_000, statuses)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, true"})
+    void a_zone_is_not_reached_through_hearsay(boolean isConnected, boolean isDirect) {
+        List<Member> members = List.of(
+                RingFixtures.placed(member(1), "near", 1),
+                RingFixtures.placed(member(2), "far", 1),
+                RingFixtures.placed(member(3), "far", 1));
+        state = ClusterState.bootstrap(new ClusterId(7), "zones", members, 1, List.of());
+        List<MemberSnapshot> seen = List.of(
+                new MemberSnapshot(new NodeId(2), PeerStatus.ALIVE, 0, 1, 0, isConnected, isDirect, 0),
+                new MemberSnapshot(new NodeId(3), PeerStatus.DEAD, 0, 1, 0, false, false, 0));
+
+        tracker.findOverdue(0, state, seen, SELF);
+
+        assertThat(tracker.findOverdue(1_000, state, seen, SELF)).isEmpty();
     }
 }

@@ -216,6 +216,22 @@ class DrainProtocolTest {
         awaitSuccess(writes);
     }
 
+    @Test
+    void draining_waits_for_the_other_replicas_of_an_acknowledged_write() {
+        WorldNode closing = world.cluster(3).get(0);
+        BucketDefinition bucket = closing.bucket("b", BucketOptions.defaults());
+        world.run(100);
+        world.holds = sent -> sent.is(ReplicaMessage.Replicate.class);
+        awaitSuccess(List.of(closing.write(bucket, "k", put("v"), 1)));
+
+        drain(closing);
+        world.run(50);
+        assertThat(drained[0]).isFalse();
+
+        world.release();
+        world.until(() -> drained[0]);
+    }
+
     private void awaitSuccess(List<RecordingCallback<WriteResult>> writes) {
         writes.forEach(write -> world.until(write::isDone));
         assertThat(writes).extracting(write -> write.failure).containsOnlyNulls();

@@ -6,6 +6,7 @@ import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.AgreementMessage;
 import io.whorl.core.message.ClusterMessage;
+import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.node.runtime.NodePhase;
 import io.whorl.core.ring.BucketDefinition;
@@ -439,6 +440,26 @@ class EphemeralLeaveTest {
         world.run(2_000);
 
         assertThat(node.node.state().orElseThrow().voters()).containsExactly(node.id());
+    }
+
+    @Test
+    void a_leaving_node_stays_a_member_until_it_has_handed_off_its_hints() {
+        start(4);
+        WorldNode leaving = nodes.get(3);
+        world.loses = message -> message.is(HintMessage.HandoffResponse.class);
+        world.isolate(nodes.get(1));
+        for (int i = 0; i < KEYS; i++) {
+            assertThat(nodes.get(0).put(bucket, "k" + i, "v").failure).isNull();
+        }
+        world.heal();
+
+        leaving.change(new ClusterChange.Leave(leaving.id()));
+        world.run(20_000);
+        assertThat(state().layout().hasMovesLeft()).isFalse();
+        assertThat(state().memberIds()).contains(leaving.id());
+
+        world.loses = message -> false;
+        world.until(() -> state().member(leaving.id()).isEmpty());
     }
 
     private void start(int size) {

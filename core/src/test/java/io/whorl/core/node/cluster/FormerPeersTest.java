@@ -3,6 +3,7 @@ package io.whorl.core.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.config.NodeOptions;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.state.ClusterChange;
@@ -57,6 +58,18 @@ class FormerPeersTest {
         for (WorldNode node : nodes) {
             assertThat(fieldsWithKeys(node.node, gone)).isEmpty();
         }
+    }
+
+    @Test
+    void a_member_is_not_forgotten_however_long_it_is_down() {
+        WorldNode down = world.node(1);
+        down.options = config -> config.with(NodeOptions.EPHEMERAL, true);
+        List<WorldNode> nodes = world.cluster(3);
+        nodes.subList(1, 3).forEach(WorldNode::kill);
+
+        world.run(660_000);
+
+        assertThat(nodes.get(0).node.monitor().isEphemeral(down.id())).isTrue();
     }
 
     private static void write(WorldNode node, BucketDefinition bucket) {

@@ -123,6 +123,27 @@ class ReplicaSurveyTest {
         }
     }
 
+    @Test
+    void an_intact_majority_makes_up_for_a_damaged_replica_of_registers_only() {
+        TestWorld larger = new TestWorld(2);
+        List<WorldNode> five = larger.cluster(5);
+        WorldNode node = five.get(0);
+        BucketDefinition values =
+                node.bucket("b", BucketOptions.builder().replicas(5).build());
+        BucketDefinition registers = node.bucket(
+                "r", BucketOptions.builder().replicas(5).linearizable().build());
+        DataReportExchange reports = node.node.dataReports();
+        ReplicaSurvey ofFive = reports.newSurvey();
+        ofFive.arePeersIntact();
+        larger.run(100);
+
+        for (BucketDefinition bucket : List.of(values, registers)) {
+            Optional<DamageReport> damage = damaged(new ReplicaId(bucket.number(), 0));
+            reports.onMessage(five.get(1).id(), new DataReport(reports.nextRequestId(), true, 1, 0, List.of(), damage));
+            assertThat(ofFive.arePeersIntact()).isEqualTo(bucket.equals(registers));
+        }
+    }
+
     private static Optional<DamageReport> damaged(ReplicaId replica) {
         return Optional.of(new DamageReport(List.of(replica), List.of(), false));
     }

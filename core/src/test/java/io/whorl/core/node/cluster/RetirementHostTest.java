@@ -3,6 +3,7 @@ package io.whorl.core.node.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
+import io.whorl.core.membership.MembershipStore;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.RetirementMessage;
 import io.whorl.core.message.RetirementMessage.FreezeReport;
@@ -49,6 +50,16 @@ class RetirementHostTest {
         node.storage.full = true;
 
         assertThat(reports(freeze)).extracting(FreezeReport::complete).containsExactly(false);
+    }
+
+    @Test
+    void a_node_stores_durably_that_it_has_reported() {
+        long freeze = freeze(5);
+        assertThat(reports(freeze)).hasSize(1);
+
+        node.crash();
+
+        assertThat(new MembershipStore(node.storage).reported()).contains(freeze);
     }
 
     private long freeze(long incarnation) {

@@ -138,6 +138,42 @@ class RollbackGuardTest {
         assertThat(node.startFailure).contains("is older than");
     }
 
+    @Test
+    void the_position_in_a_handshake_is_enough_to_detect_a_rollback() {
+        WorldNode node = nodes.get(1);
+        TestStorage older = snapshot(node);
+        world.loses = message -> message.from() == node;
+        write("later");
+        node.kill();
+        node.start();
+        world.run(200);
+
+        assertRejectedWith(node, older);
+    }
+
+    @Test
+    void a_late_message_does_not_lower_the_position_of_its_sender() {
+        WorldNode node = nodes.get(1);
+        world.run(5_000);
+        List<TestWorld.SentMessage> early =
+                world.sent.stream().filter(message -> message.from() == node).toList();
+        TestStorage older = snapshot(node);
+        write("later");
+        world.loses = message -> message.from() == node;
+        early.forEach(world::deliver);
+        world.run(10);
+
+        assertRejectedWith(node, older);
+    }
+
+    private void assertRejectedWith(WorldNode node, TestStorage older) {
+        node.kill();
+        node.storage = older;
+        node.start();
+        world.run(1_000);
+        assertThat(node.startFailure).contains("is older than");
+    }
+
     private static TestStorage snapshot(WorldNode node) {
         return node.storage.after(node.storage.batches());
     }

@@ -10,6 +10,8 @@ import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.state.ClusterChange.ChangeRejected;
 import io.whorl.core.ring.state.codec.ClusterStateCodec;
+import io.whorl.core.testing.TestWorld;
+import io.whorl.core.testing.WorldNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -65,6 +67,21 @@ class NewLineageTest {
         ClusterState leaving = state.after(new ClusterChange.Leave(first)).state();
         assertThat(NewLineage.after(leaving, List.of(first), 77)).isEmpty();
         assertThat(NewLineage.after(state, List.of(), 77)).isEmpty();
+    }
+
+    @Test
+    void a_new_lineage_keeps_the_former_replicas_of_its_survivors() {
+        TestWorld world = new TestWorld(1);
+        WorldNode first = world.cluster(3).get(0);
+        first.bucket("b", BucketOptions.defaults());
+        world.node(3).contacts(first).start();
+        world.until(() ->
+                !first.node.state().orElseThrow().layout().formerReplicas().isEmpty());
+        ClusterState before = first.node.state().orElseThrow();
+
+        ClusterState after = NewLineage.after(before, before.memberIds(), 77).orElseThrow();
+
+        assertThat(after.layout().formerReplicas()).isEqualTo(before.layout().formerReplicas());
     }
 
     private static ClusterState state(SplittableRandom random) {
