@@ -135,6 +135,9 @@ final class LossGuard {
         if (bugs.has(PlantedBug.MIRROR_IGNORES_LOST_WRITES)) {
             return false;
         }
+        if (hasLostWrites && state.isAbsent() && !isDelivered && mirrored.dot().isEmpty()) {
+            return true; // Only a dot can show that the source has had the value.
+        }
         // After a rollback, a retirement mark may stand for fewer writes than it did when the value was mirrored.
         boolean isMarkInDoubt =
                 hasLostWrites && mirrored.dot().isEmpty() && state.latest().timestamp() < mirrored.timestamp();
@@ -147,11 +150,14 @@ final class LossGuard {
 
     /** Returns why the values for which {@link #mayHaveLost} is true must stay. */
     Optional<MirrorRejectedException> reasonToKeepValues(FeedHealth stream) {
-        return reasonToKeep(stream)
-                .or(() ->
-                        keeping("The mirror cannot tell whether the source has deleted or lost them, because the source"
-                                + " cannot verify the mirror's position. If the source has lost power, a disk or"
-                                + " a directory, restore what you need from a backup of the spare"));
+        String reason = hasLostWrites
+                ? "The source has lost writes that were already mirrored, for example in a power loss, so"
+                        + " these may be the last copies. Start the source's nodes that are down, which may have them."
+                        + " Restore what you need from a backup of the spare"
+                : "The mirror cannot tell whether the source has deleted or lost them, because the source"
+                        + " cannot verify the mirror's position. If the source has lost power, a disk or"
+                        + " a directory, restore what you need from a backup of the spare";
+        return reasonToKeep(stream).or(() -> keeping(reason));
     }
 
     /** Returns true if the stream may be about to find lost writes, or has found some that are not noted yet. */
@@ -159,7 +165,10 @@ final class LossGuard {
         return stream.outage().isPresent() || stream.losses() != notedLosses || stream.rollbacks() != notedRollbacks;
     }
 
-    /** Returns why absent keys must stay, although {@link #reportedLoss} has just found nothing. */
+    /**
+     * Returns why all absent keys must stay, although {@link #reportedLoss} has just found nothing. If it returns empty,
+     * {@link #mayHaveLost} decides for each key.
+     */
     Optional<MirrorRejectedException> reasonToKeep(FeedHealth stream) {
         if (bugs.has(PlantedBug.MIRROR_IGNORES_LOST_WRITES)) {
             return Optional.empty();
@@ -168,9 +177,6 @@ final class LossGuard {
             return keeping(
                     "The mirror cannot see whether the source has deleted or lost them, because it cannot read the"
                             + " members' status. Grant it the right watch in the source");
-        } else if (hasLostWrites) {
-            return keeping("The source has lost writes that were already mirrored, for example in a power loss, so"
-                    + " these may be the last copies. Restore what you need from a backup of the spare");
         }
         return Optional.empty();
     }

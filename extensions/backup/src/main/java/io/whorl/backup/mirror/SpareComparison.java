@@ -58,7 +58,7 @@ final class SpareComparison {
         /** Returns false if some keys were left as they are, because the source may have lost their values. */
         boolean write(List<KeyCopy> copies);
 
-        /** Returns true if the source has deleted, and not lost, the values that reads before this call have missed. */
+        /** Returns true if {@link #write} can tell whether the source has deleted or lost the values that earlier reads missed. */
         boolean mayRemove();
     }
 

@@ -1,0 +1,45 @@
+package io.whorl.backup.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.whorl.backup.mirror.MirrorCheckpoint.DueComparison;
+import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.version.Actor;
+import io.whorl.core.version.ActorRole;
+import io.whorl.core.version.Dot;
+import io.whorl.core.version.DotSet;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** Tests what a comparison may remove from the spare after the source has lost writes. */
+class LossGuardTest {
+    private static final Actor ACTOR = new Actor(7, 0, ActorRole.REPLICA);
+    private static final KeyCopy ABSENT_AFTER_TWO_WRITES =
+            new KeyCopy(ByteBuffer.allocate(1), List.of(), DotSet.range(ACTOR, 1, 2), LatestWrite.NONE);
+
+    private final LossGuard guard = new LossGuard(
+            null,
+            "orders",
+            MirrorCheckpoint.fromBeginning("source", "spare", 1).at("", DueComparison.AFTER_LOST_WRITES),
+            PlantedBugs.NONE);
+
+    @Test
+    void an_absent_key_was_deleted_only_if_the_source_has_seen_its_write() {
+        assertThat(guard.mayHaveLost(write(2), ABSENT_AFTER_TWO_WRITES, false)).isFalse();
+        assertThat(guard.mayHaveLost(write(3), ABSENT_AFTER_TWO_WRITES, false)).isTrue();
+    }
+
+    @Test
+    void a_key_whose_write_is_unknown_stays_unless_its_delete_is_delivered() {
+        assertThat(guard.mayHaveLost(LatestWrite.NONE, ABSENT_AFTER_TWO_WRITES, false))
+                .isTrue();
+        assertThat(guard.mayHaveLost(LatestWrite.NONE, ABSENT_AFTER_TWO_WRITES, true))
+                .isFalse();
+    }
+
+    private static LatestWrite write(long counter) {
+        return new LatestWrite(Optional.of(new Dot(ACTOR, counter)), counter);
+    }
+}
