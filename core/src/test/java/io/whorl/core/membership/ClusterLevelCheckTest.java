@@ -218,4 +218,14 @@ class ClusterLevelCheckTest {
 
         assertThat(raise(nodes.get(0)).failure.detail()).contains("upgrade [" + older.id());
     }
+
+    @Test
+    void the_storage_stays_readable_for_older_versions_until_the_level_is_raised() {
+        WorldNode node = upgraded(1).get(0);
+        assertThat(node.storage.journalAllowed).isFalse();
+
+        raise(node);
+
+        assertThat(node.storage.journalAllowed).isTrue();
+    }
 }

@@ -8,11 +8,15 @@ import io.whorl.api.Outcome;
 import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.message.AgreementMessage;
+import io.whorl.core.message.ClusterMessage;
+import io.whorl.core.message.Envelope;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
 import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.testing.RecordingCallback;
@@ -223,6 +227,51 @@ class NodeShutdownTest {
                     .as("nothing is acknowledged afterwards")
                     .noneMatch(message -> message.from() == node && message.is(ReplicaMessage.Acknowledge.class));
         }
+    }
+
+    @Test
+    void a_broken_invariant_stops_the_node_before_its_next_task() {
+        List<WorldNode> nodes = world.cluster(2);
+        WorldNode node = nodes.get(0);
+        ClusterState next = node.node
+                .state()
+                .orElseThrow()
+                .after(new ClusterChange.Reweigh(node.id(), 2))
+                .state();
+        Envelope update = new Envelope(0, 0, new ClusterMessage.StateUpdate(next));
+        int batches = node.storage.batches();
+        node.storage.onApply = () -> {
+            node.storage.onApply = () -> {};
+            throw new IllegalStateException("a broken invariant");
+        };
+
+        node.receive(nodes.get(1), update);
+        node.receive(nodes.get(1), update);
+        world.run(10);
+
+        assertThat(node.stopReason).contains("a broken invariant");
+        assertThat(node.storage.batches()).isEqualTo(batches);
+    }
+
+    @Test
+    void a_node_that_learns_of_its_removal_fails_its_running_writes() {
+        List<WorldNode> nodes = world.cluster(3);
+        WorldNode node = nodes.get(0);
+        BucketDefinition bucket = node.bucket("b", BucketOptions.defaults());
+        world.loses = message -> message.is(ReplicaMessage.class);
+        RecordingCallback<WriteResult> put = node.write(bucket, "k", put("v"), 0);
+        world.run(10);
+        ClusterState removed = node.node
+                .state()
+                .orElseThrow()
+                .after(new ClusterChange.Remove(node.id()))
+                .state();
+
+        node.receive(nodes.get(1), new Envelope(0, 0, new ClusterMessage.StateUpdate(removed)));
+        world.run(10);
+
+        assertThat(put.failure.kind()).isEqualTo(FailureType.NODE_CLOSED);
+        assertThat(put.failure.outcome()).isEqualTo(Outcome.UNKNOWN);
     }
 
     private static BucketDefinition bucketOf(WorldNode node) {

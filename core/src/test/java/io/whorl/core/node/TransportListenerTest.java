@@ -2,6 +2,8 @@ package io.whorl.core.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.message.DataMessage;
+import io.whorl.core.message.Envelope;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Transport;
@@ -51,5 +53,18 @@ class TransportListenerTest {
         assertThat(sinks.get(0).hello().previousLineage()).contains(origin);
         assertThat(world.connect(nodes.get(0), nodes.get(1))).isFalse();
         assertThat(world.rejections).anyMatch(reason -> reason.contains("same recovery"));
+    }
+
+    @Test
+    void a_message_for_another_incarnation_is_dropped() {
+        List<WorldNode> nodes = world.cluster(2);
+        WorldNode node = nodes.get(0);
+        long own = node.node.incarnation();
+
+        for (long incarnation : List.of(own + 1, own)) {
+            node.receive(nodes.get(1), new Envelope(incarnation, 0, new DataMessage.DataReportRequest(7)));
+            world.run(10);
+            assertThat(world.count(DataMessage.DataReport.class)).isEqualTo(incarnation == own ? 1 : 0);
+        }
     }
 }

@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * An in-memory storage engine that records every batch, so that a crash can revert to an earlier one. The test can
@@ -78,6 +79,9 @@ public final class TestStorage implements StorageEngine {
 
     /** The replicas whose loss is currently accepted. */
     public final Set<ReplicaId> acceptedLosses = new TreeSet<>();
+
+    /** The listener for failures outside any call, which a test reports itself. */
+    public Consumer<StorageException> failureListener = cause -> {};
 
     public TestStorage() {
         for (Space space : Space.values()) {
@@ -174,6 +178,11 @@ public final class TestStorage implements StorageEngine {
     @Override
     public void acknowledgePreviousShutdown() {
         opened = PreviousShutdown.PROCESS_DIED;
+    }
+
+    @Override
+    public void onFailure(Consumer<StorageException> listener) {
+        failureListener = listener;
     }
 
     @Override

@@ -2,15 +2,19 @@ package io.whorl.internal.damage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.api.BucketOptions;
 import io.whorl.core.ring.Address;
+import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.version.ByteWriter;
 import io.whorl.storage.directory.SealedFile;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +59,22 @@ class RejoinNoteTest {
 
         assertThat(RejoinNote.ofFormerMember(state, new NodeId(1), note().address()))
                 .isEqualTo(note());
+    }
+
+    @Test
+    void a_member_that_leaves_or_is_removed_does_not_replace_itself() {
+        List<Member> members = IntStream.rangeClosed(1, 5)
+                .mapToObj(id -> Member.of(new NodeId(id), new Address("n", id)))
+                .toList();
+        ClusterState state = ClusterState.bootstrap(
+                new ClusterId(5), "shop", members, 4, List.of(new BucketDefinition(1, "b", BucketOptions.defaults())));
+        NodeId self = new NodeId(1);
+        assertThat(RejoinNote.of(state, self)).isPresent();
+
+        assertThat(RejoinNote.of(state.after(new ClusterChange.Leave(self)).state(), self))
+                .isEmpty();
+        assertThat(RejoinNote.of(state.after(new ClusterChange.Remove(self)).state(), self))
+                .isEmpty();
     }
 
     private static RejoinNote note() {

@@ -105,6 +105,19 @@ class DataLossReporterTest {
         assertThat(losses(successor)).hasSize(1).isEqualTo(losses(witness));
     }
 
+    @Test
+    void the_other_members_accept_only_the_partition_that_the_operator_has_named() {
+        loseMember(nodes.get(4));
+        loseMember(absent);
+
+        for (int partition = 0; partition < 8; partition++) {
+            witness.node.changeSubmitter().acceptLoss(bucket, OptionalInt.of(partition), accepted -> {});
+            world.run(1);
+            assertThat(losses(nodes.get(1))).isEqualTo(losses(witness));
+        }
+        assertThat(losses(witness)).isEmpty();
+    }
+
     /** Removes a member, and waits until the cluster state shows no trace of the loss. */
     private void loseMember(WorldNode lost) {
         world.run(1_000);

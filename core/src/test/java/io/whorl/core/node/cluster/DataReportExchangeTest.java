@@ -34,6 +34,21 @@ class DataReportExchangeTest {
         assertThat(node.node.dataReports().canReport(node.id())).isTrue();
     }
 
+    @Test
+    void the_first_key_of_a_bucket_is_reported_at_once_although_a_large_bucket_is_not_counted_again() {
+        DataReportExchange reports = node.node.dataReports();
+        BucketDefinition empty = node.bucket("empty", BucketOptions.defaults());
+        IntStream.range(0, 500).forEach(i -> node.put(bucket, "k" + i, "v"));
+        reports.countPeriodically();
+        assertThat(reports.isDue()).isFalse();
+
+        node.put(empty, "k", "v");
+
+        assertThat(reports.isDue()).isTrue();
+        reports.countPeriodically();
+        assertThat(reports.keysPerReplica(empty.number())).isPositive();
+    }
+
     private int countsThatReadRecords(int keys) {
         IntStream.range(0, keys).forEach(i -> node.put(bucket, "k" + i, "v"));
         node.node.dataReports().count();

@@ -43,4 +43,11 @@ class KeyCountEstimatorTest {
         assertThat(estimator.estimateTotal(BUCKET, 3)).isEqualTo(1);
         assertThat(estimator.estimateTotal(BUCKET + 1, 3)).isZero();
     }
+
+    @Test
+    void a_report_from_before_the_first_replica_does_not_show_that_nothing_is_lost() {
+        estimator.record(LOST, BUCKET, new KeyCount(0, 0));
+
+        assertThat(estimator.estimate(BUCKET, 10, List.of(LOST))).isEmpty();
+    }
 }

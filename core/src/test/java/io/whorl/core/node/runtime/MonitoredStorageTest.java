@@ -2,6 +2,7 @@ package io.whorl.core.node.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.core.meter.Meters;
 import io.whorl.core.spi.LossConsent;
@@ -61,5 +62,37 @@ class MonitoredStorageTest {
 
         assertThat(new MonitoredStorage(engine, new Meters(), reported::add).lossConsent())
                 .isSameAs(consent);
+    }
+
+    @Test
+    void a_failed_sync_fails_its_caller_and_every_later_sync() {
+        List<String> outcomes = new ArrayList<>();
+        StorageEngine.SyncCallback callback = new StorageEngine.SyncCallback() {
+            @Override
+            public void onSuccess() {
+                outcomes.add("synced");
+            }
+
+            @Override
+            public void onFailure(StorageException failure) {
+                outcomes.add("failed");
+            }
+        };
+        disk.holdsSyncs = true;
+        storage.sync(callback);
+
+        disk.failSyncs();
+
+        assertThat(outcomes).containsExactly("failed");
+        assertThatThrownBy(() -> storage.sync(callback)).hasCause(reported.get(0));
+    }
+
+    @Test
+    void a_failure_that_the_engine_finds_in_the_background_is_reported() {
+        StorageException moved = new StorageException(StorageErrorType.IO, "the directory was moved");
+
+        disk.failureListener.accept(moved);
+
+        assertThat(reported).containsExactly(moved);
     }
 }

@@ -145,6 +145,23 @@ class LastCopiesTest {
                 .satisfies(lost -> assertThat(lost.partitions()).contains(move.partition()));
     }
 
+    @Test
+    void an_excluded_first_owner_does_not_hide_the_loss_of_the_second() {
+        state = ClusterState.bootstrap(new ClusterId(9), "copies", members, PARTITIONS, List.of(bucket("double", 2)));
+        after(new ClusterChange.Leave(members.get(0).id()));
+        members.forEach(member -> state = state.after(new ClusterChange.BeginMoves(member.id(), PARTITIONS))
+                .state());
+        Move move = state.layout().moves().stream()
+                .filter(begun -> begun.rank() == 0)
+                .findFirst()
+                .orElseThrow();
+        after(new ClusterChange.ExcludeSource(new ClusterChange.MoveId(move.partition(), move.startEpoch())));
+        NodeId second = state.ring().preferenceList(move.partition()).get(1);
+
+        assertThat(after(new ClusterChange.Remove(second)))
+                .anyMatch(lost -> lost.partitions().contains(move.partition()));
+    }
+
     /** Admits a member, and returns a move by which it takes one of the first {@code replicas} slots of a partition. */
     private Move beginMoveBelow(int replicas) {
         Member newcomer = Member.of(new NodeId(77), new Address("newcomer", 7701));

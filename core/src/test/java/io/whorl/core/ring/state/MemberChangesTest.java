@@ -211,6 +211,91 @@ class MemberChangesTest {
         assertThat(MembershipStatus.values()).noneMatch(status -> state.has(ABSENT, status));
     }
 
+    @Test
+    void a_former_member_is_not_admitted_again() {
+        start(3, BucketOptions.defaults());
+        Member former = member(4, "a");
+        apply(new ClusterChange.Admit(former, Optional.empty()));
+        apply(new ClusterChange.Remove(former.id()));
+        assertThat(state.member(former.id())).isEmpty();
+
+        assertThat(state.after(new ClusterChange.Admit(former, Optional.empty()))
+                        .verdict())
+                .asString()
+                .contains("has left or was removed");
+    }
+
+    @Test
+    void a_node_is_not_admitted_at_the_address_of_a_member_that_it_does_not_replace() {
+        start(3, BucketOptions.defaults());
+        Member joiner = Member.of(new NodeId(4), member(2, "a").address());
+
+        assertThat(state.after(new ClusterChange.Admit(joiner, Optional.empty()))
+                        .verdict())
+                .asString()
+                .contains("belongs to member");
+    }
+
+    @Test
+    void a_new_address_or_weight_does_not_bring_a_removed_member_back() {
+        start(4, BucketOptions.defaults());
+        apply(new ClusterChange.Remove(ABSENT));
+
+        apply(new ClusterChange.Relocate(ABSENT, new Address("elsewhere", 1)));
+        apply(new ClusterChange.Reweigh(ABSENT, 2));
+
+        assertThat(state.has(ABSENT, MembershipStatus.REMOVED)).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4})
+    void a_removal_changes_the_slots_of_every_partition_whose_writes_went_to_the_member(int number) {
+        beginMoveToFourthMember();
+        ClusterState before = state;
+        NodeId lost = new NodeId(number);
+
+        apply(new ClusterChange.Remove(lost));
+
+        assertThat(IntStream.range(0, state.ring().partitions()))
+                .filteredOn(partition -> before.slots(before.bucket("b").orElseThrow(), partition)
+                        .isWriter(lost))
+                .isNotEmpty()
+                .allMatch(partition -> state.layout().slotChangeEpoch(partition) == state.epoch());
+    }
+
+    @Test
+    void a_leaving_member_keeps_its_slots_for_now_if_another_replica_is_lost() {
+        start(3, BucketOptions.defaults());
+        apply(new ClusterChange.Leave(SELF));
+        beginAllMoves();
+        assertThat(state.layout().moves()).map(Move::phase).contains(MovePhase.REMOVING);
+
+        apply(new ClusterChange.Remove(ABSENT));
+
+        assertThat(state.layout().moves()).map(Move::phase).doesNotContain(MovePhase.REMOVING);
+    }
+
+    @Test
+    void an_excluded_owner_whose_successor_is_lost_is_no_reader_even_after_a_late_report() {
+        Move move = beginMoveToFourthMember();
+        int partition = move.partition();
+        apply(new ClusterChange.ExcludeSource(new ClusterChange.MoveId(partition, move.startEpoch())));
+        long excludedIn = state.layout().move(partition).orElseThrow().startEpoch();
+
+        apply(new ClusterChange.Remove(move.incoming().orElseThrow()));
+        apply(new ClusterChange.FinishMoves(List.of(new ClusterChange.MoveId(partition, excludedIn))));
+
+        assertThat(state.slots(state.bucket("b").orElseThrow(), partition).readers())
+                .doesNotContain(move.outgoing().orElseThrow());
+    }
+
+    private Move beginMoveToFourthMember() {
+        start(3, BucketOptions.defaults());
+        apply(new ClusterChange.Admit(member(4, "a"), Optional.empty()));
+        apply(new ClusterChange.BeginMoves(new NodeId(4), 1));
+        return state.layout().moves().get(0);
+    }
+
     private String objection(ClusterChange change, boolean wasInEveryMajority) {
         return RemovalCheck.objection(state, change, Safeguard.KEYS, departures(wasInEveryMajority))
                 .map(Failure::detail)
