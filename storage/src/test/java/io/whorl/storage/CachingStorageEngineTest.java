@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.StorageEngine;
 import io.whorl.core.spi.StorageEngine.Cursor;
@@ -11,12 +12,15 @@ import io.whorl.core.spi.StorageEngine.SyncCallback;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.storage.damage.LossFence;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CachingStorageEngineTest {
     /** Small enough that entries are evicted frequently. */
@@ -197,6 +201,42 @@ class CachingStorageEngineTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new CachingStorageEngine(underlying, -1, 1))
                 .withMessageContaining("-1");
+    }
+
+    @Test
+    void a_quarantine_drops_the_cached_records_that_the_disk_may_have_lost() {
+        HookedDelegate underlying = new HookedDelegate();
+        try (CachingStorageEngine engine = new CachingStorageEngine(underlying, 1 << 20, 1)) {
+            engine.apply(new WriteBatch().put(Space.RECORDS, bytes(1), bytes(2)));
+            underlying.apply(new WriteBatch().delete(Space.RECORDS, bytes(1)));
+            WriteBatch.PutEntry mark = LossFence.quarantine(new ReplicaId(1, 0), "a file is damaged");
+
+            engine.apply(new WriteBatch().put(mark.space(), mark.key(), mark.value()));
+
+            assertThat(engine.get(Space.RECORDS, bytes(1))).isNull();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_read_during_a_range_delete_does_not_keep_a_record_alive(boolean readsFirst) {
+        HookedDelegate underlying = new HookedDelegate();
+        try (CachingStorageEngine engine = new CachingStorageEngine(underlying, 1 << 20, 1)) {
+            engine.apply(new WriteBatch().put(Space.RECORDS, bytes(1), bytes(2)));
+            if (readsFirst) {
+                underlying.beforeApply = () -> engine.get(Space.RECORDS, bytes(1));
+            } else {
+                underlying.afterApply =
+                        () -> assertThat(engine.get(Space.RECORDS, bytes(1))).isNull();
+            }
+
+            engine.apply(new WriteBatch()
+                    .put(Space.RECORDS, bytes(3), bytes(4))
+                    .deleteRange(Space.RECORDS, bytes(0), bytes(9)));
+
+            assertThat(engine.get(Space.RECORDS, bytes(1))).isNull();
+            assertThat(engine.get(Space.RECORDS, bytes(3))).isNull();
+        }
     }
 
     private static byte[] bytes(int... numbers) {

@@ -32,7 +32,7 @@ public final class ScriptedEpochs {
     private final TestWorld world;
     private final List<WorldNode> nodes;
 
-    ScriptedEpochs(TestWorld world, List<WorldNode> nodes) {
+    public ScriptedEpochs(TestWorld world, List<WorldNode> nodes) {
         this.world = world;
         this.nodes = nodes;
     }
@@ -74,7 +74,7 @@ public final class ScriptedEpochs {
     }
 
     /** Returns a key that belongs to the partition. */
-    String keyOf(int partition) {
+    public String keyOf(int partition) {
         return keyOf("k", partition);
     }
 

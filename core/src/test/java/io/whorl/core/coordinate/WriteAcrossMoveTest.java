@@ -193,6 +193,33 @@ class WriteAcrossMoveTest extends MovingSlotFixture {
         assertThat(world.sent).noneMatch(READS);
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void the_report_of_one_older_value_does_not_account_for_another(WriteKind kind) {
+        world.loses = BACKGROUND.or(recordsTo(first)).or(recordsTo(second));
+        write(outgoing, 1);
+        world.run(10);
+        RecordingCallback<WriteResult> write = beginAheadOfOlderValue(kind);
+        second.kill();
+
+        assertThat(endMove(write).failure).isNotNull();
+        assertThat(write.failure.detail()).contains("older values may remain");
+    }
+
+    @Test
+    void an_acknowledgement_of_the_former_slots_does_not_count_when_it_arrives_late() {
+        world.holds = message -> message.is(ReplicaMessage.Acknowledge.class);
+        RecordingCallback<WriteResult> write = write(first, 2);
+        world.run(10);
+        world.loses = BACKGROUND.or(RECORDS);
+        epochs.deliverStateToAll(finished());
+
+        release();
+        world.run(10);
+
+        assertThat(write.isDone()).isFalse();
+    }
+
     private RecordingCallback<WriteResult> begin(WriteKind kind) {
         return begin(kind.of(key, List.of(epochs.keyOf("a", move.partition()), epochs.keyOf("z", move.partition()))));
     }

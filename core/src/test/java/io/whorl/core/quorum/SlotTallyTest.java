@@ -412,6 +412,44 @@ class SlotTallyTest {
                 .hasMessageContaining("quorum must be at least 1");
     }
 
+    @Test
+    void the_incoming_owner_counts_for_its_zone_only_once_its_slot_is_filled() {
+        List<NodeId> owners = nodes(1, 2);
+        SlotTally tally = asked(1, List.of(Slot.moving(owners.get(0), owners.get(1))));
+
+        assertThat(tally.acknowledge(owners.get(1)).storingNodes()).isEmpty();
+        assertThat(tally.acknowledge(owners.get(0)).storingNodes()).containsExactly(owners.get(1));
+    }
+
+    @Test
+    void a_hint_for_a_mandatory_slot_makes_the_quorum_rely_on_fallback_nodes() {
+        NodeId owner = new NodeId(1);
+        NodeId added = new NodeId(2);
+        NodeId fallback = new NodeId(3);
+        SlotTally tally =
+                asked(1, List.of(Slot.stable(owner), new Slot(Optional.empty(), List.of(added), false, true)));
+
+        tally.acknowledge(owner).ask(fallback, added).acknowledge(fallback);
+
+        assertThat(tally.reliesOnFallbacks()).isTrue();
+        assertThat(tally.acknowledge(added).reliesOnFallbacks()).isFalse();
+    }
+
+    @Test
+    void a_node_that_fills_a_moving_slot_fills_no_other() {
+        List<NodeId> owners = nodes(1, 5);
+        NodeId fallback = new NodeId(6);
+        SlotTally tally = asked(
+                2,
+                List.of(
+                        Slot.moving(owners.get(0), owners.get(1)),
+                        Slot.moving(owners.get(2), owners.get(3)),
+                        Slot.stable(owners.get(4))));
+
+        assertThat(tally.ask(fallback, owners).acknowledge(fallback).acknowledged())
+                .isOne();
+    }
+
     /** Returns the maximum number of slots that can be assigned to different nodes, by brute force. */
     private static int maxAssigned(
             Map<NodeId, List<NodeId>> asked, Map<NodeId, String> states, List<String> wantedStates) {

@@ -9,8 +9,8 @@ import io.whorl.core.feature.register.RegisterRange;
 import io.whorl.core.feature.register.RegisterSlots;
 import io.whorl.core.feature.register.RegisterSlots.RegisterSlot;
 import io.whorl.core.feature.register.RegisterSlots.SlotStatus;
+import io.whorl.core.message.RegisterMessage.RegisterReplicaAction;
 import io.whorl.core.message.RegisterMessage.RegisterWriterResponse;
-import io.whorl.core.message.consensus.RegisterAttributes;
 import io.whorl.core.message.consensus.RegisterRecord;
 import io.whorl.core.message.consensus.Term;
 import io.whorl.core.ring.Address;
@@ -19,11 +19,9 @@ import io.whorl.core.ring.ClusterLevel;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
-import io.whorl.core.store.StoredRegisters;
 import io.whorl.core.store.StoredRegisters.StoredPromise;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -31,14 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests moves, sweeps and scans of replicas that an earlier writer has left with different records. */
-class DivergedRegistersTest extends ScriptedRegisterFixture {
-    private static final byte[] KEY = {1};
-    private static final Term TERM = new Term(1, 2, 1);
-    private static final RegisterRecord OLD = new RegisterRecord(TERM, 1, 1, new byte[] {1});
-    private static final RegisterRecord NEW =
-            new RegisterRecord(TERM, 2, 2, new byte[] {2}, RegisterAttributes.of(false, 1_000_000));
-    private static final RegisterRecord TOMBSTONE = new RegisterRecord(TERM, 2, 2, null);
-
+class DivergedRegistersTest extends StoredRegistersFixture {
     @Test
     void a_move_waits_until_the_incoming_replica_has_stored_the_record_in_the_new_term() {
         store(KEY, NEW, first, second, third);
@@ -64,11 +55,7 @@ class DivergedRegistersTest extends ScriptedRegisterFixture {
 
     @Test
     void a_move_copies_every_page_of_registers() {
-        // Long keys fill a page with few registers.
-        List<byte[]> keys = IntStream.range(0, 20)
-                .mapToObj(i -> Arrays.copyOf(new byte[] {(byte) i}, 60_000))
-                .toList();
-        keys.forEach(key -> store(key, OLD, first));
+        List<byte[]> keys = storeSeveralPages(first);
         changeSlots(slot(first, incoming));
 
         world.until(() -> incoming.service.isSettled(PARTITION, epoch));
@@ -185,19 +172,62 @@ class DivergedRegistersTest extends ScriptedRegisterFixture {
         assertThat(settles(incoming)).isTrue();
     }
 
-    private boolean settles(ScriptedRegisterHost driver) {
-        driver.service.isSettled(PARTITION, epoch);
-        world.run(2_000);
-        return driver.service.isSettled(PARTITION, epoch);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_move_copies_the_committed_value_that_the_writer_has_missed(boolean usesDigests) {
+        first.prefersDigests = usesDigests;
+        store(KEY, OLD, first);
+        store(KEY, NEW, second, third);
+        beginMove();
+
+        assertThat(settles(incoming)).isTrue();
+        assertThat(stored(incoming).record(KEY).value()).isEqualTo(NEW.value());
     }
 
-    private static void store(byte[] key, RegisterRecord record, ScriptedRegisterHost... hosts) {
-        for (ScriptedRegisterHost host : hosts) {
-            stored(host).store(new StoredPromise(1, TERM, 0, record.version(), true), key, record);
-        }
+    @Test
+    void a_repair_never_stores_a_digest_as_the_value() {
+        first.prefersDigests = true;
+        first.losesRequest = request -> request.task() == RegisterReplicaAction.READ;
+        store(KEY, NEW, first);
+        store(KEY, OLD, second, third);
+        beginMove();
+
+        assertThat(settles(incoming)).isTrue();
+        assertThat(stored(incoming).record(KEY).value()).isEqualTo(OLD.value());
     }
 
-    private static StoredRegisters stored(ScriptedRegisterHost host) {
-        return new StoredRegisters(host.storage(), PARTITION);
+    @Test
+    void new_slots_have_to_be_settled_again() {
+        beginMove();
+        assertThat(settles(incoming)).isTrue();
+
+        beginMove();
+
+        assertThat(incoming.service.isSettled(PARTITION, epoch)).isFalse();
+        assertThat(settles(incoming)).isTrue();
+    }
+
+    @Test
+    void a_move_lists_the_registers_of_a_majority() {
+        storeVersions(0, 0, first);
+        store(KEY, NEW, second, third);
+        second.losesMessages = true;
+        third.losesMessages = true;
+        beginMove();
+
+        assertThat(settles(incoming)).isFalse();
+        assertThat(settles(incoming)).isFalse();
+    }
+
+    @Test
+    void a_move_waits_for_a_majority_that_is_only_unreachable() {
+        second.isDown = true;
+        first.isDown = true;
+        beginMove();
+        assertThat(settles(incoming)).isFalse();
+
+        second.isDown = false;
+        first.isDown = false;
+        assertThat(settles(incoming)).isTrue();
     }
 }

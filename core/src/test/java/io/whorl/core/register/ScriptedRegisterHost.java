@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /** A node that has only the registers of one partition. The test sets its slots, and holds back its syncs. */
 public final class ScriptedRegisterHost implements RegisterContext {
@@ -44,6 +45,15 @@ public final class ScriptedRegisterHost implements RegisterContext {
     /** True if the other nodes find this one unreachable. */
     boolean isDown;
 
+    /** Selects further requests that do not reach this node. */
+    Predicate<RegisterReplicaRequest> losesRequest = request -> false;
+
+    boolean prefersDigests;
+    long ownerSince;
+
+    /** The operations that have met an intent. They wait forever, because these nodes run no transactions. */
+    final List<RegisterCommand> awaitingTransaction = new ArrayList<>();
+
     private final NodeId self;
     private final TestWorld world;
     private final Map<NodeId, ScriptedRegisterHost> network;
@@ -64,18 +74,23 @@ public final class ScriptedRegisterHost implements RegisterContext {
 
     void adopt(RegisterSlots newer) {
         slots = newer;
-        service.adopt(PARTITION, newer, 0);
+        service.adopt(PARTITION, newer, ownerSince);
     }
 
     @Override
     public void send(NodeId to, RegisterMessage message) {
         sent.add(message);
         ScriptedRegisterHost receiver = network.get(to);
-        boolean isStore =
-                message instanceof RegisterReplicaRequest request && request.task() == RegisterReplicaAction.STORE;
-        if (receiver != null && !receiver.losesMessages && !(isStore && receiver.losesStores)) {
+        if (receiver != null && !receiver.loses(message)) {
             schedule(TestWorld.MILLISECOND, () -> receiver.service.onMessage(self, self.value(), message));
         }
+    }
+
+    private boolean loses(RegisterMessage message) {
+        return losesMessages
+                || (message instanceof RegisterReplicaRequest request
+                        && (losesRequest.test(request)
+                                || (losesStores && request.task() == RegisterReplicaAction.STORE)));
     }
 
     @Override
@@ -135,7 +150,7 @@ public final class ScriptedRegisterHost implements RegisterContext {
 
     @Override
     public boolean prefersDigest(RegisterSlots current, int valueBytes) {
-        return false;
+        return prefersDigests;
     }
 
     @Override
@@ -155,6 +170,6 @@ public final class ScriptedRegisterHost implements RegisterContext {
 
     @Override
     public void resolveIntent(RegisterCommand command, RegisterResult intent, Callback<RegisterResult> callback) {
-        throw new AssertionError("these nodes run no transactions");
+        awaitingTransaction.add(command);
     }
 }

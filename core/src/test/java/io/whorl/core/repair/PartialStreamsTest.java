@@ -237,6 +237,21 @@ class PartialStreamsTest {
         assertConverged();
     }
 
+    @Test
+    void a_replica_has_not_caught_up_before_it_has_pulled_the_writes_during_the_stream() {
+        overwriteEveryFourthKey();
+        reconnectUntilFirstPartialPage();
+        source.put(0, key(1), "passed");
+        third.put(0, key(1), "passed");
+        cluster.loses = message -> message.to() == receiver && message.is(TransferMessage.PullResponse.class);
+        cluster.run(5);
+        assertThat(receiver.published).isEmpty();
+
+        cluster.loses = message -> false;
+        cluster.run(20);
+        assertThat(receiver.published).contains(new NodeEvent.ReplicaCaughtUp("b", 0));
+    }
+
     private void pruneAMissedWrite() {
         for (RepairTestNode writer : List.of(source, third)) {
             writer.delete(0, key(KEYS - 2));

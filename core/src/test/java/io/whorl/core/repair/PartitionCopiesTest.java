@@ -300,4 +300,20 @@ class PartitionCopiesTest {
 
         assertCompleteAfterRestart();
     }
+
+    @Test
+    void copies_that_answer_an_expired_request_are_ignored() {
+        start(BucketOptions.defaults());
+        world.holds = COPIES;
+        target.start();
+        world.until(() -> world.held.size() > 1);
+
+        world.deliver(world.held.remove(0));
+        world.run(10);
+        assertThat(target.replicas()).allMatch(replica -> replica.records().isEmpty());
+
+        world.holds = message -> false;
+        world.release();
+        assertCompleteAfterRestart();
+    }
 }

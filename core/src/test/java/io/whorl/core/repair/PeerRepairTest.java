@@ -130,4 +130,16 @@ class PeerRepairTest {
                         .map(sent -> ((TransferMessage.Pull) sent.message()).acceptsStream()))
                 .containsOnly(false);
     }
+
+    @Test
+    void an_exchange_does_not_rest_before_it_has_pushed_a_delete_of_an_unseen_write() {
+        first.replica(0)
+                .write(new byte[1], Mutation.delete(DotSet.range(new Actor(99, 0, ActorRole.REPLICA), 1, 1)), 1);
+        RepairExchange exchange =
+                first.repair.exchanges(first.replica(0).id()).iterator().next();
+        assertThat(exchange.isBusy()).isTrue();
+
+        cluster.run(10);
+        assertThat(exchange.isBusy()).isFalse();
+    }
 }

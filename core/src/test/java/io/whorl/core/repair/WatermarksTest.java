@@ -23,4 +23,15 @@ class WatermarksTest {
         assertThat(marks.peerSeen()).isEqualTo(later);
         assertThat(marks.peerDurable()).isEqualTo(later);
     }
+
+    @Test
+    void a_write_that_the_peer_has_lost_does_not_count_as_durable_there() {
+        DotSet write = DotSet.range(new Actor(1, 0, ActorRole.REPLICA), 1, 1);
+        Watermarks marks = new Watermarks();
+        marks.addPeerDots(write, write);
+
+        marks.setPeerSeen(DotSet.empty());
+
+        assertThat(marks.peerDurable()).isEqualTo(DotSet.empty());
+    }
 }

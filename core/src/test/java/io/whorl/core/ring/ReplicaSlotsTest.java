@@ -10,6 +10,7 @@ import io.whorl.core.ring.state.ModelQuorums;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ReplicaSlotsTest {
@@ -72,5 +73,18 @@ class ReplicaSlotsTest {
         assertThat(ReplicaSlots.withMajorities(List.of(Slot.stable(all.get(0))), all)
                         .writers())
                 .isEqualTo(all);
+    }
+
+    @Test
+    void a_write_quorum_and_the_sources_of_a_new_replica_overlap_in_a_zone_of_four() {
+        List<Slot> stable = IntStream.rangeClosed(1, 4)
+                .mapToObj(i -> Slot.stable(new NodeId(i)))
+                .toList();
+
+        ReplicaSlots slots = ReplicaSlots.withMajorities(stable, List.of());
+
+        assertThat(slots.writeQuorum()).isEqualTo(3);
+        assertThat(slots.sourcesInZone(new NodeId(1))).isEqualTo(3);
+        assertThat(slots.sourcesForAddition()).isEqualTo(3);
     }
 }

@@ -24,6 +24,7 @@ import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.spi.Lane;
 import io.whorl.core.spi.Transport;
+import io.whorl.core.spi.Transport.SendResult;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -63,6 +64,9 @@ public final class WorldNode implements NodeListener {
     public boolean full;
     /** True to make the connections report that they are full for replication messages. */
     public boolean connectionsFull;
+
+    /** True to fail the sending of reads, like a connection that has closed before the node learns of it. */
+    public boolean cannotSendReads;
 
     /** False to imitate an older version, whose handshake does not announce support for goodbyes. */
     public boolean supportsGoodbye = true;
@@ -437,6 +441,9 @@ public final class WorldNode implements NodeListener {
         public SendResult send(NodeId to, Envelope envelope) {
             Optional<WorldNode> target = world.linked(WorldNode.this, to);
             if (process != processNumber || target.isEmpty()) {
+                return SendResult.UNREACHABLE;
+            }
+            if (cannotSendReads && envelope.message() instanceof ReplicaMessage.Read) {
                 return SendResult.UNREACHABLE;
             }
             if (connectionsFull && envelope.message() instanceof ReplicaMessage.Replicate) {

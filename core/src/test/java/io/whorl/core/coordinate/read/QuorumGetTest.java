@@ -197,6 +197,17 @@ class QuorumGetTest {
                 .hasSize(1);
     }
 
+    @Test
+    void a_request_that_cannot_be_sent_does_not_lower_the_quorum() {
+        nodes.get(0).cannotSendReads = true;
+
+        RecordingCallback<ReadResult> read = nodes.get(0).read(bucket, "k", 2);
+        world.until(read::isDone);
+
+        assertThat(read.result).isNull();
+        assertThat(read.failure.kind()).isEqualTo(FailureType.REPLICAS_FAILED);
+    }
+
     private List<SentMessage> sentSince(int before, Class<?> kind) {
         return world.sent.subList(before, world.sent.size()).stream()
                 .filter(message -> message.is(kind))

@@ -14,6 +14,7 @@ import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.Subtotal;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -68,5 +69,23 @@ class AddAndDeleteTest extends KeyRaceFixture {
         release(List.of(delete));
 
         assertThat(Subtotal.total(read(second, 3).siblings())).isLessThanOrEqualTo(2);
+    }
+
+    @Test
+    void an_add_returns_no_total_of_which_its_read_finds_a_part_deleted() {
+        startEmpty(BucketOptions.builder().counters());
+        release(List.of(add(third, 1_000, false)));
+        world.loses = message -> message.to() == second && isWrite(message);
+        release(List.of(add(first, 10, true)));
+        world.holds = message -> message.to() == first && isWrite(message);
+        RecordingCallback<WriteResult> delete = second.write(bucket, KEY, Mutation.delete(), 0);
+        world.run(10);
+
+        RecordingCallback<WriteResult> add = add(first, 1, true);
+        world.run(20);
+        assertThat(add.result).isNull();
+
+        release(List.of(delete));
+        assertThat(await(add).result.total()).isEqualTo(1);
     }
 }

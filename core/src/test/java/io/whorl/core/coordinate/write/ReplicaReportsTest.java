@@ -2,6 +2,8 @@ package io.whorl.core.coordinate.write;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.core.message.ReplicaMessage;
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
@@ -67,6 +69,47 @@ class ReplicaReportsTest {
                 sorted(List.of(sibling(WRITE, 10), sibling(OLDER, 9), sibling(NEWER, 11))),
                 DotSet.ofRetired(1, closed)));
         assertThat(reports.replacedBy(WRITE, 10).map(RemovalTarget::dots)).contains(DotSet.of(OLDER));
+    }
+
+    @Test
+    void a_report_has_seen_the_bases_that_it_omits() {
+        reports.add(new ReplicaMessage.KeyedRecord(new byte[1], Record.empty(), DotSet.empty()), DotSet.of(REPLACED));
+
+        assertThat(reports.showingRemoved(REPLACED, 9)).isPresent();
+    }
+
+    @Test
+    void a_put_removes_the_result_of_a_concurrent_update_but_no_newer_put_of_the_same_actor() {
+        Dot put = dot(2, 2);
+        Record both = new Record(List.of(sibling(NEWER, 11), sibling(put, 12)), DotSet.empty());
+        reports.add(new ReplicaMessage.KeyedRecord(new byte[1], both, DotSet.of(NEWER)), DotSet.empty());
+
+        RemovalTarget target = reports.replacedBy(WRITE, 10).orElseThrow();
+
+        assertThat(target.dots()).isEqualTo(DotSet.of(NEWER));
+        assertThat(target.timestamps()).containsExactly(11L);
+    }
+
+    @Test
+    void a_removal_does_not_cover_the_original_of_a_touched_value_that_it_spares() {
+        report(List.of(sibling(OLDER, 9), new Sibling(NEWER, null, 11, 60_000)), REPLACED);
+
+        assertThat(reports.replacedBy(WRITE, 10).map(RemovalTarget::dots)).contains(DotSet.of(OLDER));
+    }
+
+    @Test
+    void a_touched_value_is_not_taken_for_removed_by_a_replica_that_has_missed_it_or_has_a_copy() {
+        report(List.of());
+        report(List.of(sibling(NEWER, 9)), OLDER);
+
+        assertThat(reports.showingRemoved(OLDER, 9)).isEmpty();
+    }
+
+    @Test
+    void an_acknowledgement_has_seen_the_bases_that_it_omits() {
+        reports.add(new ReplicaMessage.Acknowledge(1, new ReplicaId(1, 0), Record.empty(), DotSet.of(REPLACED)));
+
+        assertThat(reports.showingRemoved(REPLACED, 9)).isPresent();
     }
 
     private void report(List<Sibling> siblings, Dot... seen) {

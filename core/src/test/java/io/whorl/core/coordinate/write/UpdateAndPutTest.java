@@ -5,19 +5,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.coordinate.ReadResult;
+import io.whorl.core.coordinate.ScriptedEpochs;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.feature.order.UpdateFences;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.PeerRequest;
+import io.whorl.core.message.value.KeyedMutation;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.message.value.RejectionReason;
+import io.whorl.core.node.request.KeyRequest.BatchRequest;
+import io.whorl.core.ring.KeyHash;
 import io.whorl.core.ring.state.ClusterChange.ChangeBucket;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
 import io.whorl.core.testing.WorldNode;
+import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Sibling;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -293,5 +300,52 @@ class UpdateAndPutTest extends KeyRaceFixture {
         assertThat(await(writeInBatch(second, PUT)).result.timestamp()).isGreaterThan(missed);
 
         assertValues("lamp");
+    }
+
+    @Test
+    void a_batch_that_deletes_a_value_from_a_clock_that_is_ahead_spares_an_update_of_its_put() {
+        startEmpty(BucketOptions.builder());
+        int partitions = first.node.state().orElseThrow().ring().partitions();
+        String other = new ScriptedEpochs(world, replicas)
+                .keyOf(KeyHash.partition(KeyHash.of(WorldNode.bytes(KEY)), partitions));
+        third.clockOffset = 30_000;
+        world.loses = message -> message.to() == second && isWrite(message);
+        third.put(bucket, other, "book");
+        world.loses = message -> false;
+        world.holds = message -> message.to() == second;
+        RecordingCallback<WriteResult> batch = new RecordingCallback<>();
+        second.node.submit(
+                bucket,
+                new BatchRequest(List.of(
+                        new KeyedMutation(WorldNode.bytes(KEY), PUT),
+                        new KeyedMutation(WorldNode.bytes(other), Mutation.delete()))),
+                CoordinatorOptions.of(0, WorldNode.TIMEOUT),
+                batch);
+        world.run(5);
+
+        assertThat(await(update("lamp+pen", read(first, 1))).failure).isNull();
+        release(List.of(batch));
+
+        assertValues("lamp+pen");
+        assertThat(third.values(bucket, other, 3)).isEmpty();
+    }
+
+    @Test
+    void a_put_returns_the_timestamp_with_which_its_value_is_stored() {
+        start(BucketOptions.builder());
+
+        long timestamp = second.put(bucket, KEY, "lamp").result.timestamp();
+
+        assertThat(read(second, 3).siblings()).extracting(Sibling::timestamp).containsExactly(timestamp);
+    }
+
+    @Test
+    void the_context_that_a_batch_returns_has_only_its_own_writes() {
+        startEmpty(BucketOptions.builder());
+        world.loses = message -> message.to() == second && isWrite(message);
+        DotSet missed = first.put(bucket, KEY, "book").result.history();
+
+        assertThat(await(writeInBatch(second, PUT)).result.history().intersect(missed))
+                .isEqualTo(DotSet.empty());
     }
 }

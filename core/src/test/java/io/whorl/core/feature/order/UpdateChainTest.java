@@ -72,4 +72,32 @@ class UpdateChainTest {
         assertThat(updates.buildsOn(DotSet.of(reported.dot()))).isTrue();
         assertThat(updates.buildsOn(DotSet.of(valueOf(3, 300).dot()))).isFalse();
     }
+
+    @Test
+    void a_chain_on_a_value_of_unknown_age_yields_only_to_a_later_put_or_one_that_has_seen_it() {
+        DotSet root = DotSet.of(valueOf(1, 10).dot());
+        UpdateChain chain = new UpdateChain(Record.empty(), root, valueOf(2, 20));
+
+        assertThat(chain.precedesPut(15, DotSet.empty())).isFalse();
+        assertThat(chain.precedesPut(15, root)).isTrue();
+        assertThat(chain.precedesPut(25, DotSet.empty())).isTrue();
+    }
+
+    @Test
+    void a_chain_that_has_seen_a_delete_yields_to_it_if_it_builds_on_a_reported_value() {
+        DotSet delete = DotSet.of(valueOf(3, 0).dot());
+        Record origin = new Record(List.of(valueOf(1, 10)), delete);
+        UpdateChain chain = new UpdateChain(origin, origin.siblingDots(), valueOf(2, 20));
+
+        assertThat(chain.precedesDelete(delete, origin)).isTrue();
+        assertThat(chain.precedesDelete(delete, Record.empty())).isFalse();
+    }
+
+    @Test
+    void another_subtotal_with_the_timestamp_of_the_result_is_not_taken_for_its_copy() {
+        UpdateChain chain = new UpdateChain(Record.empty(), DotSet.empty(), own);
+        chain.extend(own, List.of(own), false, 0);
+
+        assertThat(chain.latestOf(List.of(valueOf(2, own.timestamp())))).isNull();
+    }
 }

@@ -2,41 +2,15 @@ package io.whorl.core.feature.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.whorl.api.BucketOptions;
 import io.whorl.core.feature.register.RegisterResult;
 import io.whorl.core.feature.transaction.TransactionContext.ReadMode;
-import io.whorl.core.feature.transaction.TransactionRecord.ExpectedRegister;
 import io.whorl.core.feature.transaction.TransactionRecord.TransactionStatus;
-import io.whorl.core.message.consensus.RegisterAttributes;
-import io.whorl.core.node.request.ShardTransactions;
-import io.whorl.core.testing.OnePartitionFixture;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests the steps of a transaction on real registers. The test plays a coordinator that dies. */
-class TransactionStepsTest extends OnePartitionFixture {
-    private static final SwapContent VALUE = new SwapContent(KEY, RegisterAttributes.NONE);
-    private static final ObservedVersion ABSENT = new ObservedVersion(0, true);
-
-    private TransactionContext context;
-    private RegisterAddress register;
-    private RegisterAddress transaction;
-    private SwapContent intent;
-
-    @BeforeEach
-    void begin() {
-        start(1, BucketOptions.builder().linearizable().build());
-        context = ShardTransactions.of(nodes.get(0));
-        register = RegisterAddress.of(bucket.number(), KEY);
-        transaction = RegisterAddress.of(bucket.number(), new byte[TransactionRecord.ID_BYTES]);
-        intent = new Intent(transaction, SwapContent.ABSENT, VALUE).encode();
-    }
-
+class TransactionStepsTest extends TransactionFixture {
     @Test
     void only_one_of_two_equal_swaps_is_applied() {
         assertThat(swap(register, ABSENT, VALUE)).isTrue();
@@ -79,27 +53,40 @@ class TransactionStepsTest extends OnePartitionFixture {
         assertThat(read.failure.detail()).contains("its outcome cannot be read");
     }
 
-    private void storeRecord(TransactionStatus status, ObservedVersion expected) {
+    @Test
+    void a_read_aborts_a_stalled_transaction_before_it_returns_the_old_value() {
+        storeRecord(TransactionStatus.PENDING, ABSENT);
+        swap(register, ABSENT, intent);
+
+        assertThat(read(ReadMode.RESOLVE)).isNull();
+
+        RegisterResult record =
+                await(reply -> context.read(transaction, ReadMode.INSPECT, world.now() + WorldNode.TIMEOUT, reply));
+        assertThat(TransactionRecord.decode(record.value()).status()).isEqualTo(TransactionStatus.ABORTED);
+    }
+
+    @Test
+    void a_value_that_has_expired_in_its_intent_is_not_returned() {
+        storeRecord(TransactionStatus.COMMITTED, ABSENT);
         swap(
-                transaction,
+                register,
                 ABSENT,
-                new TransactionRecord(status, List.of(new ExpectedRegister(register, expected))).encode());
+                new Intent(transaction, SwapContent.ABSENT, new SwapContent(KEY, context.attributesFor(1))).encode());
+        world.run(500);
+
+        assertThat(read(ReadMode.RESOLVE)).isNull();
     }
 
-    private boolean swap(RegisterAddress address, ObservedVersion expected, SwapContent content) {
-        return await(reply -> context.swap(address, expected, content, world.now() + WorldNode.TIMEOUT, reply))
-                .applied();
-    }
+    @Test
+    void finishing_a_transaction_spares_the_intent_of_another() {
+        storeRecord(TransactionStatus.COMMITTED, ABSENT);
+        SwapContent other =
+                new Intent(RegisterAddress.of(bucket.number(), new byte[1]), SwapContent.ABSENT, VALUE).encode();
+        swap(register, ABSENT, other);
 
-    private byte[] read(ReadMode mode) {
-        return await(reply -> context.read(register, mode, world.now() + WorldNode.TIMEOUT, reply))
-                .value();
-    }
+        TransactionSweeper.takeOver(context, transaction, () -> {});
+        world.run(100);
 
-    private RegisterResult await(Consumer<Consumer<StepReply>> step) {
-        List<StepReply> replies = new ArrayList<>();
-        step.accept(replies::add);
-        world.until(() -> !replies.isEmpty());
-        return replies.get(0).result();
+        assertThat(read(ReadMode.INSPECT)).isEqualTo(other.value());
     }
 }

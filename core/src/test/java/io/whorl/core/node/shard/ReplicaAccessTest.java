@@ -9,8 +9,11 @@ import io.whorl.core.coordinate.read.ReadAccess;
 import io.whorl.core.feature.scan.QuorumScan.ScanRange;
 import io.whorl.core.message.CrossZoneMessage.CrossZoneForward;
 import io.whorl.core.message.CrossZoneMessage.DirectAcknowledge;
+import io.whorl.core.message.Delivery;
+import io.whorl.core.message.Envelope;
 import io.whorl.core.message.FollowMessage;
 import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.HintMessage.StoreHint;
 import io.whorl.core.message.IndexMessage;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.MoveMessage;
@@ -23,9 +26,11 @@ import io.whorl.core.message.value.RejectionReason;
 import io.whorl.core.node.request.KeyRequest;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.spi.Space;
+import io.whorl.core.store.LockFreeReader;
 import io.whorl.core.testing.OnePartitionFixture;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
+import io.whorl.core.version.Record;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -231,5 +236,66 @@ class ReplicaAccessTest extends OnePartitionFixture {
         world.run(0);
 
         assertThat(reports).contains(true);
+    }
+
+    @Test
+    void a_replica_rejects_a_request_for_another_definition_of_its_bucket() {
+        assertRejects(
+                owner,
+                new ReplicaMessage.Read(1, replicaId(), bucket.fingerprint() + 1, KEY, true, true, WorldNode.TIMEOUT),
+                RejectionReason.BUCKET_MISMATCH);
+    }
+
+    @Test
+    void a_forward_that_was_rejected_for_overload_is_not_executed_when_it_arrives_again() {
+        Delivery.DeliverySource sender =
+                new Delivery.DeliverySource(nodes.get(1).id(), nodes.get(1).node.incarnation(), world.now());
+        owner.node
+                .shards()
+                .owning(0)
+                .inbox
+                .reject(new Delivery(sender, new Envelope(0, state.epoch(), forward(PUT, 1))));
+        world.run(0);
+        assertThat(sent(ReplicaMessage.RequestRejected.class))
+                .anyMatch(rejection -> rejection.reason() == RejectionReason.OVERLOADED);
+
+        send(owner, forward(PUT, 1));
+
+        assertThat(replica(owner).seen()).isEqualTo(NO_DOTS);
+    }
+
+    @Test
+    void a_synced_write_asks_a_fallback_node_to_sync_its_hint() {
+        nodes.get(2).kill();
+
+        send(
+                owner,
+                new ReplicaMessage.Forward(
+                        1L << 62,
+                        replicaId(),
+                        bucket.fingerprint(),
+                        KEY,
+                        PUT,
+                        2,
+                        false,
+                        WorldNode.TIMEOUT,
+                        0,
+                        1,
+                        true));
+
+        assertThat(sent(StoreHint.class)).extracting(StoreHint::synced).containsExactly(true);
+    }
+
+    @Test
+    void no_lock_free_read_is_served_while_a_group_commit_is_applied() {
+        LockFreeReader reader = replica(owner).store().lockFreeReader();
+        replica(owner).write(KEY, PUT, 1);
+        List<Record> reads = new ArrayList<>();
+        owner.storage.onApply = () -> reads.add(reader.read(KEY, false));
+
+        send(owner, forward(PUT, 1));
+
+        assertThat(reads).containsOnlyNulls();
+        assertThat(reader.read(KEY, false)).isNotNull();
     }
 }

@@ -258,6 +258,21 @@ class DrivenMoveTest extends MoverFixture {
         assertWaitsFor(this::isInZoneOfDriver);
     }
 
+    @Test
+    void a_move_asks_again_when_another_slot_of_its_partition_changes() {
+        leaveClusterOf(5);
+        MoveMessage earlier = response(NO_DOTS, NO_DOTS, true);
+        apply(new ClusterChange.Remove(nodes.get(2).id()));
+        inform(self);
+        mover.onStateAdopted();
+
+        receive(nodes.get(0), earlier);
+        assertThat(isFinished).isFalse();
+
+        oldOwnerStopsWith(NO_DOTS);
+        assertThat(isFinished).isTrue();
+    }
+
     private void startWithLocalWrites(int count, BucketOptions options) {
         zones = 2;
         start(count, options);

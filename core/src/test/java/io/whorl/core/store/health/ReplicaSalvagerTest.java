@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.core.bugs.PlantedBugs;
 import io.whorl.core.replica.LocalWriteResult;
+import io.whorl.core.spi.QuarantinedException;
 import io.whorl.core.spi.Space;
 import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.HealthMark;
 import io.whorl.core.store.layout.ReplicaKeys;
+import io.whorl.core.store.layout.StoredValueCodec;
 import io.whorl.core.testing.ReplicaPairFixture;
 import io.whorl.core.version.ChecksumEnvelope;
 import io.whorl.core.version.Dot;
@@ -71,6 +74,29 @@ class ReplicaSalvagerTest extends ReplicaPairFixture {
         restart();
 
         assertThat(replica.maintenance().lacksFormerDots()).isTrue();
+    }
+
+    @Test
+    void a_salvage_begins_by_storing_the_quarantine_although_an_earlier_mark_is_stored() {
+        replica.write(KEY, PUT, 1);
+        replica.markBehind("it was rebuilt");
+        replica.maintenance().onEntriesLost();
+        int before = storage.batches();
+
+        replica.maintenance().salvage(100);
+
+        HealthMark mark =
+                StoredValueCodec.openHealth(storage.after(before + 1).get(Space.META, ReplicaKeys.health(ID)));
+        assertThat(mark.stage()).isEqualTo(HealthMark.Stage.RECORDS);
+        assertThat(mark.isAtStart()).isTrue();
+    }
+
+    @Test
+    void a_salvaged_replica_serves_no_request_before_it_is_rebuilt() {
+        salvage();
+
+        assertThatThrownBy(() -> replica.excerpt(KEY, true)).isInstanceOf(QuarantinedException.class);
+        assertThatThrownBy(() -> replica.write(KEY, PUT, 1)).isInstanceOf(QuarantinedException.class);
     }
 
     private void salvage() {

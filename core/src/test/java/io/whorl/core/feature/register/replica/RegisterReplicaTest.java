@@ -257,4 +257,13 @@ class RegisterReplicaTest {
 
         assertThatThrownBy(this::reopen).hasMessageContaining("promise record is missing");
     }
+
+    @Test
+    void a_purge_raises_the_highest_version_to_the_purged_version() {
+        store(tombstone(1));
+
+        replica.handle(request(RegisterReplicaAction.FORGET, term(1), 9, KEY, tombstone(1)));
+
+        assertThat(reopen().highestVersion()).isEqualTo(9);
+    }
 }
