@@ -20,6 +20,7 @@ import io.whorl.core.version.Sibling;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -164,6 +165,17 @@ class WriteAcrossMoveTest extends MovingSlotFixture {
         second.kill();
 
         assertThat(endMove(delete).failure).isNotNull();
+    }
+
+    @Test
+    void a_batch_of_a_thousand_keys_succeeds_while_the_third_replica_node_is_down() {
+        second.kill();
+        List<KeyedMutation> writes = IntStream.range(1_000, 2_000)
+                .mapToObj(i -> WorldNode.bytes(epochs.keyOf(i + "-", move.partition())))
+                .map(each -> new KeyedMutation(each, Mutation.put(new byte[1_000], 0)))
+                .toList();
+
+        assertThat(endMove(begin(new BatchRequest(writes))).failure).isNull();
     }
 
     @Test
