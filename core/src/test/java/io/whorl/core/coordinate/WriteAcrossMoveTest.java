@@ -19,6 +19,7 @@ import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.Sibling;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -34,6 +35,8 @@ class WriteAcrossMoveTest extends MovingSlotFixture {
     private static final Predicate<SentMessage> RECORDS =
             message -> message.is(ReplicaMessage.Replicate.class) || message.is(ReplicaMessage.ReplicateAll.class);
     private static final Predicate<SentMessage> READS = message -> message.is(ReplicaMessage.Read.class);
+
+    private CoordinatorOptions options = CoordinatorOptions.of(0, TIMEOUT);
 
     enum WriteKind {
         PUT,
@@ -232,6 +235,16 @@ class WriteAcrossMoveTest extends MovingSlotFixture {
         assertThat(write.isDone()).isFalse();
     }
 
+    @Test
+    void a_delete_needs_the_reports_although_a_fallback_node_completes_its_quorum() {
+        options = new CoordinatorOptions(3, Optional.of(Quorums.SLOPPY), TIMEOUT);
+        RecordingCallback<WriteResult> delete = beginAheadOfOlderValue(WriteKind.DELETE);
+        second.kill();
+
+        assertThat(endMove(delete).failure).isNotNull();
+        assertThat(delete.failure.detail()).contains("older values may remain");
+    }
+
     private RecordingCallback<WriteResult> begin(WriteKind kind) {
         return begin(kind.of(key, List.of(epochs.keyOf("a", move.partition()), epochs.keyOf("z", move.partition()))));
     }
@@ -240,7 +253,7 @@ class WriteAcrossMoveTest extends MovingSlotFixture {
     private RecordingCallback<WriteResult> begin(KeyRequest<WriteResult> request) {
         world.loses = BACKGROUND.or(recordsTo(outgoing)).or(recordsTo(second));
         RecordingCallback<WriteResult> write = new RecordingCallback<>();
-        first.node.submit(bucket, request, CoordinatorOptions.of(0, TIMEOUT), write);
+        first.node.submit(bucket, request, options, write);
         world.run(10);
         assertThat(write.isDone()).isFalse();
         return write;

@@ -9,16 +9,22 @@ import io.whorl.core.coordinate.ReadResult;
 import io.whorl.core.coordinate.TestPreferenceList;
 import io.whorl.core.coordinate.WriteResult;
 import io.whorl.core.feature.order.UpdateFences;
+import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.CrossZoneMessage;
 import io.whorl.core.message.CrossZoneMessage.CrossZoneForward;
 import io.whorl.core.message.CrossZoneMessage.CrossZoneReplicate;
 import io.whorl.core.message.CrossZoneMessage.DirectAcknowledge;
+import io.whorl.core.message.Envelope;
+import io.whorl.core.message.LivenessMessage;
+import io.whorl.core.message.ProbeMessage;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.TransferMessage;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.state.ClusterChange;
+import io.whorl.core.ring.state.ClusterState;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
@@ -284,5 +290,30 @@ class CrossZoneWritesTest {
         assertThat(await(add(first, 1)).failure).isNull();
 
         assertThat(world.count(CrossZoneForward.class)).isZero();
+    }
+
+    @Test
+    void a_deferred_report_does_not_count_once_the_slots_have_changed() {
+        start();
+        world.loses = sent -> sent.from() == third && carriesWrites(sent)
+                || sent.is(TransferMessage.Pull.class)
+                || sent.to() == second && sent.is(CrossZoneReplicate.class);
+        await(third.write(values, "k", Mutation.delete(readOwn(third).history()), 1));
+        RecordingCallback<WriteResult> touch = touch(second);
+        world.run(200);
+        ClusterState changed = first.node
+                .state()
+                .orElseThrow()
+                .after(new ClusterChange.Remove(second.id()))
+                .state();
+
+        world.loses = sent -> !sent.is(LivenessMessage.class) && !sent.is(ProbeMessage.class);
+        first.receive(second, new Envelope(0, changed.epoch(), new ClusterMessage.StateUpdate(changed)));
+        await(touch);
+
+        assertThat(world.sent)
+                .filteredOn(KeyRaceFixture::isRemoval)
+                .as("second steps without a quorum")
+                .isEmpty();
     }
 }

@@ -292,4 +292,21 @@ class RoleClaimsTest extends KeyRaceFixture {
         assertThat(update.isDone()).isFalse();
         release(List.of(update));
     }
+
+    @Test
+    void a_delete_waits_for_every_node_while_its_own_node_claims_the_role() {
+        start(BucketOptions.builder());
+        world.run(30_000);
+        claim(second, 1);
+        world.run(3_000);
+        world.holds = sent -> sent.to() == third && (isWrite(sent) || sent.is(Claim.class));
+        update("book+pen", read(first, 1));
+        world.run(10);
+
+        RecordingCallback<WriteResult> delete = first.write(bucket, KEY, Mutation.delete(), 0);
+        world.run(20);
+
+        assertThat(delete.isDone()).isFalse();
+        release(List.of(delete));
+    }
 }

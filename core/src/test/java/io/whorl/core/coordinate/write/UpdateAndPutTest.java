@@ -13,6 +13,7 @@ import io.whorl.core.feature.order.UpdateFences;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.Message;
 import io.whorl.core.message.PeerRequest;
+import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.KeyedMutation;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.message.value.RejectionReason;
@@ -24,6 +25,7 @@ import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.TestWorld.SentMessage;
 import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.Record;
 import io.whorl.core.version.Sibling;
 import java.time.Duration;
 import java.util.List;
@@ -347,5 +349,37 @@ class UpdateAndPutTest extends KeyRaceFixture {
 
         assertThat(await(writeInBatch(second, PUT)).result.history().intersect(missed))
                 .isEqualTo(DotSet.empty());
+    }
+
+    @Test
+    void a_late_removal_spares_its_put_if_the_reported_result_has_the_same_timestamp() {
+        start(BucketOptions.builder().expireAfter(Duration.ofDays(1)));
+        RecordingCallback<WriteResult> update = updateThatMisses(() -> second.write(bucket, KEY, PUT, 0));
+        world.holds = message -> message.is(ReplicaMessage.AcknowledgeAll.class);
+        world.release();
+        world.until(() -> !world.held.isEmpty());
+        Envelope envelope = world.held.remove(0).envelope();
+
+        Message report = withEqualTimestamps((ReplicaMessage.AcknowledgeAll) envelope.message());
+        second.receive(first, new Envelope(0, envelope.epoch(), report));
+        release(List.of(update));
+
+        assertValues("lamp");
+    }
+
+    /** A node of an older version can give the result of an update the timestamp of a put. */
+    private static Message withEqualTimestamps(ReplicaMessage.AcknowledgeAll report) {
+        ReplicaMessage.KeyedRecord entry = report.entries().get(0);
+        long timestampOfPut = entry.record().siblings().stream()
+                .filter(value -> !entry.dots().contains(value.dot()))
+                .findFirst()
+                .orElseThrow()
+                .timestamp();
+        List<Sibling> values = entry.record().siblings().stream()
+                .map(value -> new Sibling(value.dot(), value.value(), timestampOfPut, value.expiry()))
+                .toList();
+        ReplicaMessage.KeyedRecord tied = new ReplicaMessage.KeyedRecord(
+                entry.key(), new Record(values, entry.record().history()), entry.dots());
+        return new ReplicaMessage.AcknowledgeAll(report.request(), report.replica(), List.of(tied), report.bases());
     }
 }

@@ -130,4 +130,21 @@ class KeptChangesTest extends FollowerFixture {
         assertThat(map.listings).containsExactly(ListingCause.ROLLBACK);
         assertThat(map.values).containsOnlyKeys("unchanged");
     }
+
+    @Test
+    void a_bounded_bucket_keeps_its_changes_while_a_replica_node_is_down() {
+        start(BucketOptions.builder().maxBytes(64L << 20).keepChanges(Duration.ofDays(7)));
+        c.kill();
+        a.delete(bucket, "deleted");
+        for (int i = 0; i < 100; i++) {
+            a.put(bucket, "busy", "v" + i);
+        }
+        world.run(30_000);
+
+        resume();
+        world.run(5_000);
+
+        assertThat(map.listings).isEmpty();
+        assertThat(map.delivered).containsOnly("absent", "v99");
+    }
 }

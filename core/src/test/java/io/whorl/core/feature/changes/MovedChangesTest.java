@@ -231,6 +231,22 @@ class MovedChangesTest extends FollowerFixture {
         answerOnce(leaving, request -> request.reject(RejectionReason.IN_DOUBT, "quarantined"));
     }
 
+    @Test
+    void a_repeated_response_does_not_end_the_copy_of_the_log() {
+        WorldNode leaving = replaceUntilLog();
+        List<SentMessage> responses = world.sent.stream()
+                .filter(sent -> sent.to() == c && sent.is(TransferMessage.StreamResponse.class))
+                .toList();
+
+        world.deliver(responses.get(responses.size() - 1));
+        world.run(10);
+        world.holds = NOTHING;
+        world.release();
+        awaitGone(leaving);
+
+        assertThat(logged(c).size()).isGreaterThanOrEqualTo(DELETES);
+    }
+
     /** Answers the held request, and checks that the move ends with the records alone. */
     private void answerOnce(WorldNode leaving, Function<TransferMessage.Stream, Message> response) {
         SentMessage sent = world.held.get(0);

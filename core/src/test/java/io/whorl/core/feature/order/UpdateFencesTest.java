@@ -16,9 +16,11 @@ import io.whorl.core.replica.LocalWriteResult;
 import io.whorl.core.replica.MergeResult;
 import io.whorl.core.replica.Replica;
 import io.whorl.core.ring.ReplicaSlots;
+import io.whorl.core.ring.state.ClusterChange;
 import io.whorl.core.testing.OnePartitionFixture;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
+import io.whorl.core.version.DotSet;
 import io.whorl.core.version.Record;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +110,27 @@ class UpdateFencesTest extends OnePartitionFixture {
 
         delete.onSuccess(new WriteResult(NO_DOTS, 1));
         assertThat(fences.blocksAdd(params, add, Record.empty())).isFalse();
+    }
+
+    @Test
+    void a_result_that_was_reported_to_a_put_is_contested_until_it_is_removed() {
+        update(1_000);
+        LocalWriteResult put = remote.write(KEY, PUT, 2_000);
+
+        DotSet result = supersededBy(put).dots();
+        assertThat(fences.isContested(params, put.dots())).isTrue();
+
+        local.remove(KEY, result, sibling -> false);
+        assertThat(fences.isContested(params, put.dots())).isFalse();
+    }
+
+    @Test
+    void a_put_supersedes_no_update_unless_the_quorums_overlap() {
+        nodes.get(0).change(new ClusterChange.ChangeBucket(bucket.name(), quorums(3, 1, 2)));
+        world.run(3_000);
+        update(1_000);
+
+        assertThat(supersededBy(remote.write(KEY, PUT, 2_000))).isNull();
     }
 
     private Mutation nextUpdate() {

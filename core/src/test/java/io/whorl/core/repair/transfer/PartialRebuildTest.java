@@ -94,4 +94,24 @@ class PartialRebuildTest extends MoverFixture {
 
         assertThat(mayRebuildWithout(remote)).isFalse();
     }
+
+    @Test
+    void a_replica_that_is_marked_as_behind_again_needs_another_sync() {
+        rebuild(2, true);
+        remote.kill();
+        allReport(NO_DOTS);
+        replica(self).markCaughtUpWithZone();
+        world.until(() -> isFinished);
+        isFinished = false; // The voters have not agreed to the end of the move.
+
+        self.storage.holdsSyncs = true;
+        replica(self).maintenance().markHealthy();
+        world.until(() -> replica(self).health() == ReplicaHealth.BEHIND);
+        replica(self).markCaughtUpWithZone();
+        world.run(20);
+        assertThat(isFinished).isFalse();
+
+        finishSyncs();
+        assertThat(isFinished).isTrue();
+    }
 }

@@ -30,4 +30,26 @@ class RepeatedPageTest {
                     .containsExactly("first", "second");
         });
     }
+
+    @Test
+    void a_page_ends_short_instead_of_joining_two_responses_of_a_partition() {
+        VirtualTime.run(world -> {
+            Bucket<CompositeKey<String, Long>, String> jobs = world.startCluster()
+                    .node(0)
+                    .bucket("jobs", Codec.composite(Codec.utf8(), Codec.sortedInt64()), Codec.utf8());
+            jobs.put(CompositeKey.of("mail", 0L), "first");
+            jobs.put(CompositeKey.of("mail", 9L), "last");
+            // These values fill a response, but not the page.
+            for (long id = 1; id <= 6; id++) {
+                jobs.with(WriteOptions.defaults().expireAfter(Duration.ofMillis(1)))
+                        .put(CompositeKey.of("mail", id), "x".repeat(900_000));
+            }
+            world.sleep(Duration.ofMillis(100));
+
+            assertThat(jobs.scan().page().entries())
+                    .extracting(Map.Entry::getValue)
+                    .containsExactly("first");
+            assertThat(jobs.scan().stream()).extracting(Map.Entry::getValue).containsExactly("first", "last");
+        });
+    }
 }
