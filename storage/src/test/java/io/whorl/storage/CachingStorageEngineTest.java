@@ -11,10 +11,14 @@ import io.whorl.core.spi.StorageEngine.Cursor;
 import io.whorl.core.spi.StorageEngine.SyncCallback;
 import io.whorl.core.spi.StorageException;
 import io.whorl.core.spi.StorageException.StorageErrorType;
+import io.whorl.core.spi.ValuePrefix;
 import io.whorl.core.spi.WriteBatch;
 import io.whorl.storage.damage.LossFence;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
@@ -203,6 +207,41 @@ class CachingStorageEngineTest {
                 .withMessageContaining("-1");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1_000})
+    void does_not_cache_a_prefix_that_was_read_during_a_change(int length) {
+        HookedDelegate underlying = new HookedDelegate();
+        try (StorageEngine engine = withRecord(underlying, new byte[length])) {
+            underlying.afterRead = () -> engine.apply(new WriteBatch().put(Space.RECORDS, bytes(1), bytes(3)));
+            engine.getPrefix(Space.RECORDS, bytes(1));
+
+            assertThat(engine.getPrefix(Space.RECORDS, bytes(1)).bytes()).containsExactly(3);
+        }
+    }
+
+    @Test
+    void a_record_is_gone_as_soon_as_the_underlying_engine_has_deleted_it() {
+        HookedDelegate underlying = new HookedDelegate();
+        try (StorageEngine engine = withRecord(underlying, bytes(2))) {
+            engine.get(Space.RECORDS, bytes(1));
+            underlying.afterApply =
+                    () -> assertThat(engine.get(Space.RECORDS, bytes(1))).isNull();
+
+            engine.apply(new WriteBatch().delete(Space.RECORDS, bytes(1)));
+        }
+    }
+
+    @Test
+    void a_record_that_was_read_during_its_deletion_does_not_stay_cached() {
+        HookedDelegate underlying = new HookedDelegate();
+        try (StorageEngine engine = withRecord(underlying, bytes(2))) {
+            underlying.beforeApply = () -> engine.get(Space.RECORDS, bytes(1));
+            engine.apply(new WriteBatch().delete(Space.RECORDS, bytes(1)));
+
+            assertThat(engine.get(Space.RECORDS, bytes(1))).isNull();
+        }
+    }
+
     @Test
     void a_quarantine_drops_the_cached_records_that_the_disk_may_have_lost() {
         HookedDelegate underlying = new HookedDelegate();
@@ -239,6 +278,31 @@ class CachingStorageEngineTest {
         }
     }
 
+    @Test
+    void every_operation_that_is_not_about_the_cache_reaches_the_underlying_engine() {
+        StorageEngine underlying = (StorageEngine) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {StorageEngine.class}, (proxy, method, arguments) -> {
+                    throw new IllegalStateException(method.getName());
+                });
+        StorageEngine engine = new CachingStorageEngine(underlying, CACHE_BYTES, 1);
+        Map<Class<?>, Object> samples = Map.of(Space.class, Space.META, WriteBatch.class, new WriteBatch());
+
+        assertThat(StorageEngine.class.getMethods())
+                .filteredOn(method -> !List.of("cache", "readCachedPrefix").contains(method.getName()))
+                .allSatisfy(method -> {
+                    Object[] arguments = Arrays.stream(method.getParameterTypes())
+                            .map(samples::get)
+                            .toArray();
+                    assertThatThrownBy(() -> method.invoke(engine, arguments)).hasRootCauseMessage(method.getName());
+                });
+    }
+
+    /** Returns an empty cache over an engine that has the value under the key 1. */
+    private static StorageEngine withRecord(StorageEngine underlying, byte[] value) {
+        underlying.apply(new WriteBatch().put(Space.RECORDS, bytes(1), value));
+        return new CachingStorageEngine(underlying, 1 << 20, 1);
+    }
+
     private static byte[] bytes(int... numbers) {
         byte[] bytes = new byte[numbers.length];
         for (int i = 0; i < bytes.length; i++) {
@@ -264,6 +328,12 @@ class CachingStorageEngineTest {
         private Runnable afterRead;
         private Runnable beforeApply;
         private Runnable afterApply;
+
+        @Override
+        public ValuePrefix getPrefix(Space space, byte[] key) {
+            byte[] value = get(space, key);
+            return ValuePrefix.copyOf(value, value.length);
+        }
 
         @Override
         public byte[] get(Space space, byte[] key) {

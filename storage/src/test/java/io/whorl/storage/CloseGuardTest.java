@@ -8,6 +8,7 @@ import io.whorl.core.spi.StorageException;
 import io.whorl.support.Waits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -76,6 +77,31 @@ class CloseGuardTest {
         } finally {
             threads.shutdownNow();
         }
+    }
+
+    @Test
+    void is_not_suspended_while_a_caller_is_active_or_the_condition_is_false() {
+        CloseGuard guard = new CloseGuard("the thing");
+        assertThat(guard.trySuspend(() -> false)).isFalse();
+
+        guard.enter();
+
+        assertThat(guard.trySuspend(() -> true)).isFalse();
+        assertThat(CompletableFuture.supplyAsync(guard::tryEnterNow, task -> new Thread(task).start())
+                        .join())
+                .isNotNegative();
+    }
+
+    @Test
+    void a_suspension_keeps_other_threads_out_until_it_ends() {
+        CloseGuard guard = new CloseGuard("the thing");
+        // The suspender is the polling thread.
+        await().pollThread(Thread::new).until(() -> guard.trySuspend(() -> true));
+        assertThat(guard.tryEnterNow()).isNegative();
+
+        guard.resume();
+
+        assertThat(guard.tryEnterNow()).isNotNegative();
     }
 
     private static boolean useUntilClosed(CloseGuard guard, AtomicBoolean freed, CountDownLatch running) {

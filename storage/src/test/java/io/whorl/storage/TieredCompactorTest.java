@@ -3,6 +3,8 @@ package io.whorl.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.StorageException;
+import io.whorl.core.spi.StorageException.StorageErrorType;
 import io.whorl.storage.TieringPolicy.LevelZeroCapacity;
 import io.whorl.storage.directory.DirectoryLossSignal;
 import io.whorl.storage.directory.DiskBudget;
@@ -146,6 +148,21 @@ class TieredCompactorTest {
             assertThat(sizes).hasSizeLessThan(TieringPolicy.TIERED_FILES);
         }
         assertThat(written).isLessThan(2 * flushes * flushBytes);
+    }
+
+    @Test
+    void writes_nothing_into_a_directory_that_may_belong_to_another_database() throws RocksDBException {
+        fillLastLevel(1_000);
+        for (int i = 0; i < 6; i++) {
+            flushRandomChanges();
+        }
+        DirectoryLossSignal loss = new DirectoryLossSignal();
+        loss.report(new StorageException(StorageErrorType.IO, "the directory was moved"));
+
+        new TieredCompactor(directory, rocks, new FreeSpaceGuard(directory, 0), loss, POLICY)
+                .check(System.nanoTime() + Duration.ofMinutes(1).toNanos());
+
+        assertThat(files(0)).hasSize(6);
     }
 
     private TieredCompactor compactor(long reserveBytes) {

@@ -36,6 +36,7 @@ public class RecordingNode implements Transport.Sink, AutoCloseable {
     private final List<Message> messages = new ArrayList<>();
     private final List<NodeId> senders = new ArrayList<>();
     private final Map<Address, List<Address>> resolvedAddresses = new ConcurrentHashMap<>();
+    private final Map<Address, String> dialOutcomes = new ConcurrentHashMap<>();
     private volatile Consumer<Envelope> onMessage = envelope -> {};
 
     public RecordingNode(Transport transport, String clusterName, long id, long incarnation) {
@@ -152,6 +153,7 @@ public class RecordingNode implements Transport.Sink, AutoCloseable {
 
     @Override
     public Optional<HandshakeRejection> checkPeer(Hello peer, Optional<Address> reachedAt) {
+        reachedAt.ifPresent(address -> dialOutcomes.put(address, "reached " + peer.node()));
         return hello().rejectionReason(peer)
                 .map(reason -> new HandshakeRejection(HandshakeRejectionType.MISCONFIGURED, reason));
     }
@@ -171,6 +173,21 @@ public class RecordingNode implements Transport.Sink, AutoCloseable {
             reversed[i] = call.body()[reversed.length - 1 - i];
         }
         client.respond(new Envelope(0, 0, new ClientMessage.CallResponse(call.request(), reversed)));
+    }
+
+    @Override
+    public void onRejected(HandshakeRejection rejection, Optional<Address> reachedAt) {
+        reachedAt.ifPresent(address -> dialOutcomes.put(address, "rejected"));
+    }
+
+    @Override
+    public void onSelfConnection(Address address) {
+        dialOutcomes.put(address, "self");
+    }
+
+    /** Returns the outcome of the latest handshake at each address that this node has dialed. */
+    public Map<Address, String> dialOutcomes() {
+        return dialOutcomes;
     }
 
     @Override

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.Whorl;
 import io.whorl.WhorlBuilder;
 import io.whorl.support.ReservedPorts;
+import io.whorl.support.Waits;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +38,31 @@ class ReadyFileTest {
                     newcomer) {
                 await().until(() -> Files.exists(directory.resolve("newcomer")));
             }
+        }
+    }
+
+    @Test
+    void the_file_of_a_killed_process_does_not_make_the_next_one_ready(@TempDir Path directory) throws IOException {
+        Path file = Files.createFile(directory.resolve("ready"));
+
+        ReadyFile.prepare(file, Duration.ZERO);
+
+        assertThat(file).doesNotExist();
+    }
+
+    @Test
+    void a_server_that_stops_is_not_ready_and_does_not_become_so(@TempDir Path directory) {
+        Path file = directory.resolve("ready");
+        try (Whorl node = Whorl.builder().partitions(1).start()) {
+            assertThat(node.nextMayStop()).succeedsWithin(Waits.LIMIT);
+            ReadyFile ready = ReadyFile.prepare(file, Waits.LIMIT);
+            ready.createWhenNextMayStop(node);
+            assertThat(file).exists();
+
+            ready.close();
+            ready.createWhenNextMayStop(node);
+
+            assertThat(file).doesNotExist();
         }
     }
 

@@ -13,10 +13,11 @@ import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -29,9 +30,13 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 
 class EphemeralHandoverTest {
     private final Whorl other = Whorl.builder()
@@ -121,7 +126,6 @@ class EphemeralHandoverTest {
     }
 
     @Test
-    @Tag("slow")
     @EnabledOnOs(
             value = {OS.LINUX, OS.MAC},
             disabledReason = "Windows has no SIGTERM")
@@ -150,6 +154,41 @@ class EphemeralHandoverTest {
             assertThat(output).content().contains("has handed over its data");
         } finally {
             application.destroyForcibly();
+        }
+    }
+
+    @Test
+    void begins_before_the_listeners_of_the_application_which_may_block() {
+        List<NodePhase> phases = new ArrayList<>();
+
+        alone.withBean(EarlyListener.class, () -> new EarlyListener(phases)).run(context -> {});
+
+        assertThat(phases).containsExactly(NodePhase.HANDING_OVER);
+    }
+
+    @Test
+    void does_not_wait_for_a_busy_executor_of_events() {
+        List<NodePhase> phases = new ArrayList<>();
+        SimpleApplicationEventMulticaster busy = new SimpleApplicationEventMulticaster();
+        busy.setTaskExecutor(task -> {});
+
+        alone.withBean("applicationEventMulticaster", SimpleApplicationEventMulticaster.class, () -> busy)
+                .withBean(EarlyListener.class, () -> new EarlyListener(phases))
+                .run(context -> {});
+
+        assertThat(phases).containsExactly(NodePhase.HANDING_OVER);
+    }
+
+    @Order(Ordered.HIGHEST_PRECEDENCE + 1)
+    private record EarlyListener(List<NodePhase> phases) implements ApplicationListener<ContextClosedEvent> {
+        @Override
+        public void onApplicationEvent(ContextClosedEvent event) {
+            phases.add(phaseOf(event.getApplicationContext().getBean(Whorl.class)));
+        }
+
+        @Override
+        public boolean supportsAsyncExecution() {
+            return false;
         }
     }
 

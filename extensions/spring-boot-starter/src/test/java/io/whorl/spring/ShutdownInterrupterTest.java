@@ -7,6 +7,7 @@ import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.test.util.ReflectionTestUtils;
 
 class ShutdownInterrupterTest {
 
@@ -66,5 +68,24 @@ class ShutdownInterrupterTest {
         Thread.currentThread().interrupt();
         interrupter.close();
         assertThat(Thread.interrupted()).isTrue();
+    }
+
+    @Test
+    void the_exit_waits_until_the_interrupted_start_has_ended() throws InterruptedException {
+        Thread hook;
+        try (ShutdownInterrupter interrupter = new ShutdownInterrupter()) {
+            hook = (Thread) ReflectionTestUtils.getField(interrupter, "hook");
+            hook.start();
+            // The interrupt would end a wait on this thread.
+            CompletableFuture.runAsync(
+                            () -> await().until(() -> !hook.isAlive() || hook.getState() == Thread.State.WAITING),
+                            task -> new Thread(task).start())
+                    .join();
+
+            assertThat(hook.isAlive()).isTrue();
+        }
+
+        assertThat(Thread.interrupted()).isFalse();
+        hook.join();
     }
 }

@@ -13,6 +13,7 @@ import io.whorl.api.Codec;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Durability;
 import io.whorl.api.StartFailedException;
+import io.whorl.internal.node.EmbeddedNode;
 import io.whorl.micrometer.WhorlMetrics;
 import io.whorl.support.ReservedPorts;
 import io.whorl.support.Waits;
@@ -27,11 +28,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +51,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.util.FileSystemUtils;
@@ -313,5 +318,73 @@ class WhorlAutoConfigurationTest {
                 .withClassLoader(new FilteredClassLoader(
                         "io.micrometer", "org.springframework.boot.health", "org.springframework.boot.actuate"))
                 .run(context -> assertThat(context).hasNotFailed().hasSingleBean(Whorl.class));
+    }
+
+    @Test
+    void the_properties_mean_the_same_as_the_settings_of_the_builder() {
+        Map<String, String> settings = Stream.of(
+                        "cluster-name=shop",
+                        "founding-nodes=3",
+                        "partitions=8",
+                        "zone=a",
+                        "weight=2",
+                        "copy-of=original",
+                        "replaces=00000000000000ab",
+                        "ephemeral=true",
+                        "leave-timeout=3m",
+                        "start-timeout=4m",
+                        "exclude-after=5m",
+                        "remove-after=6h",
+                        "request-timeout=7m",
+                        "moves-at-once=9",
+                        "hint-bytes=20MB",
+                        "hint-bytes-per-target=10MB",
+                        "max-in-memory-bytes=30MB")
+                .map(line -> line.split("="))
+                .collect(Collectors.toMap(pair -> "whorl." + pair[0], pair -> pair[1]));
+        AtomicReference<WhorlBuilder> configured = new AtomicReference<>();
+
+        application
+                .withInitializer(TestPropertyValues.of(settings)::applyTo)
+                .withBean(WhorlBuilderCustomizer.class, () -> builder -> {
+                    configured.set(builder);
+                    throw new IllegalStateException("no node is needed");
+                })
+                .run(context -> assertThat(context).getFailure().hasRootCauseMessage("no node is needed"));
+
+        assertThat(configured.get())
+                .usingRecursiveComparison()
+                .isEqualTo(Whorl.builder().settings(settings));
+    }
+
+    @Test
+    void an_application_whose_node_has_failed_is_neither_ready_nor_live_nor_healthy() {
+        application.run(context -> {
+            List<Object> states = new CopyOnWriteArrayList<>();
+            context.addApplicationListener(event -> {
+                if (event instanceof AvailabilityChangeEvent<?> change) {
+                    states.add(change.getState());
+                }
+            });
+
+            ((EmbeddedNode) context.getBean(Whorl.class)).crash(() -> {});
+
+            await().until(() -> states.contains(LivenessState.BROKEN));
+            assertThat(states).containsExactly(ReadinessState.REFUSING_TRAFFIC, LivenessState.BROKEN);
+            assertThat(context.getBean(HealthIndicator.class).health().getStatus())
+                    .isEqualTo(Status.DOWN);
+        });
+    }
+
+    @Test
+    void a_node_is_closed_if_its_buckets_cannot_be_defined(@TempDir Path directory) {
+        ApplicationContextRunner stored = application.withPropertyValues(
+                "whorl.data-directory=" + directory, "whorl.partitions=1", "whorl.buckets.flags.replicas=3");
+        stored.run(context -> assertThat(context).hasNotFailed());
+
+        stored.withPropertyValues("whorl.buckets.flags.conflicts=last-write-wins")
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("flags"));
+
+        stored.run(context -> assertThat(context).hasNotFailed());
     }
 }

@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HandshakeTest {
     private static final Hello A = hello(1, 11, "cluster");
@@ -230,5 +232,30 @@ class HandshakeTest {
                     assertThat(message.rejection().reason()).doesNotContain("\n");
                     assertThat(message.rejection().reason()).hasSizeLessThan(1_100);
                 });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false, false", "false, true, false", "false, false, true"})
+    void every_component_of_a_hello_survives_a_round_trip(
+            boolean supportsGoodbye, boolean ephemeral, boolean inMemory) {
+        Hello hello = new Hello(
+                "n",
+                Optional.of(new ClusterId(1)),
+                new NodeId(2),
+                3,
+                4,
+                new Address("h", 5),
+                6,
+                Optional.of(7L),
+                8,
+                supportsGoodbye,
+                false,
+                9,
+                10,
+                ephemeral,
+                inMemory);
+
+        assertThat(HandshakeCodec.decode(HandshakeCodec.hello(hello, List.of(1))))
+                .isEqualTo(new HandshakeCodec.HelloMessage(hello, List.of(1), true));
     }
 }

@@ -16,10 +16,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
 class InProcessTransportTest extends TransportContract {
     private final InProcessNetwork network = new InProcessNetwork(7);
 
@@ -161,5 +159,16 @@ class InProcessTransportTest extends TransportContract {
         assertThatThrownBy(() -> network.slow(address, address, Duration.ofMillis(-1)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("must not be negative");
+    }
+
+    @Test
+    void a_peer_is_dialed_at_its_latest_address() {
+        RecordingNode a = node(1, 11);
+        RecordingNode b = node(2, 22);
+        a.transport().addPeer(b.id(), new Address("former", 1));
+
+        a.addPeer(b);
+
+        a.awaitLinks(b.asUp());
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.AgreementMessage;
+import io.whorl.core.message.ChangeMessage.ChangeRequest;
 import io.whorl.core.message.ClusterMessage;
 import io.whorl.core.message.HintMessage;
 import io.whorl.core.message.MoveMessage;
@@ -460,6 +461,26 @@ class EphemeralLeaveTest {
 
         world.loses = message -> false;
         world.until(() -> state().member(leaving.id()).isEmpty());
+    }
+
+    @Test
+    void a_node_that_gives_up_waits_for_its_proposal_of_moves_so_that_it_can_abort_them() {
+        start(3);
+        stallMoves();
+        WorldNode node = nodes.get(2);
+        world.holds = message -> message.from() == node
+                && message.envelope().message() instanceof ChangeRequest request
+                && request.change() instanceof ClusterChange.BeginMoves;
+        close(2);
+        world.run(1_500);
+        assertThat(world.held).isNotEmpty();
+        assertThat(outcomes).isEmpty();
+
+        world.holds = message -> false;
+        world.release();
+        world.until(() -> outcomes.containsKey(node));
+
+        assertThat(state().layout().moves()).noneMatch(move -> move.involves(node.id()));
     }
 
     private void start(int size) {

@@ -4,16 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.api.BucketOptions;
 import io.whorl.api.IndexField;
+import io.whorl.core.ring.Address;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.ClusterId;
 import io.whorl.core.ring.ClusterLevel;
+import io.whorl.core.ring.Member;
 import io.whorl.core.ring.Move;
+import io.whorl.core.ring.NodeId;
+import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.RingFixtures;
 import io.whorl.core.ring.TransactionBucket;
 import io.whorl.core.ring.state.ClusterChange.ChangeApplication;
 import io.whorl.core.ring.state.ClusterChange.ChangeBucket;
 import io.whorl.core.ring.state.ClusterChange.ChangeVerdict;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +97,113 @@ class BucketChangesTest {
 
         apply(RingFixtures.dropped(state, move.outgoing().orElseThrow(), 0));
         assertThat(BucketGroups.of(state)).hasSize(1);
+    }
+
+    @Test
+    void the_larger_quorums_stay_in_force_until_a_resize_is_complete() {
+        create("b", replicas(3));
+
+        apply(new ChangeBucket("b", replicas(1)));
+
+        ReplicaSlots slots = state.slots(state.bucket("b").orElseThrow(), 0);
+        assertThat(slots.readQuorum()).isEqualTo(2);
+        assertThat(slots.writeQuorum()).isEqualTo(2);
+    }
+
+    @Test
+    void neither_quorum_changes_during_a_resize() {
+        create("b", replicas(1));
+        apply(new ChangeBucket("b", replicas(3)));
+
+        assertThat(List.of(quorums(3, 2), quorums(2, 3)))
+                .allSatisfy(options -> assertThat(
+                                state.after(new ChangeBucket("b", options)).verdict())
+                        .asString()
+                        .contains("already being changed"));
+    }
+
+    @Test
+    void a_change_of_the_quorums_outdates_the_requests_of_earlier_epochs() {
+        create("b", quorums(3, 1));
+
+        apply(new ChangeBucket("b", quorums(1, 3)));
+
+        assertThat(state.layout().slotChangeEpoch(0)).isEqualTo(state.epoch());
+    }
+
+    @Test
+    void a_drop_keeps_the_move_and_the_former_replica_of_another_bucket() {
+        ClusterChange drop = new ClusterChange.DropBucket(create("dropped", replicas(3)));
+        create("b", replicas(3));
+        apply(new ChangeBucket("b", replicas(2)));
+
+        beginMoves();
+        assertThat(state.after(drop).state().layout().moves()).hasSize(1);
+        finishMove();
+        assertThat(state.after(drop).state().layout().formerReplicas()).hasSize(1);
+    }
+
+    @Test
+    void a_resize_takes_no_further_step_while_the_partition_has_a_former_replica() {
+        create("b", replicas(3));
+        apply(new ChangeBucket("b", replicas(1)));
+        beginMoves();
+        finishMove();
+
+        beginMoves();
+
+        assertThat(state.layout().moves()).isEmpty();
+    }
+
+    @Test
+    void a_resize_that_moves_no_data_does_not_hide_the_replica_of_a_leaving_member() {
+        create("b", replicas(4));
+        NodeId leaving = state.ring().preferenceList(0).get(3);
+        apply(new ClusterChange.Leave(leaving));
+        beginMoves();
+        finishMove();
+
+        apply(new ChangeBucket("b", replicas(3)));
+        beginMoves();
+
+        assertThat(state.replicaNodes(state.bucket("b").orElseThrow(), 0)).contains(leaving);
+    }
+
+    @Test
+    void a_resize_that_moves_no_data_does_not_hide_a_replica_that_is_being_added() {
+        create("b", replicas(5));
+        Member joiner = Member.of(new NodeId(5), new Address("joiner", 1));
+        apply(new ClusterChange.Admit(joiner, Optional.empty()));
+        beginMoves();
+
+        apply(new ChangeBucket("b", replicas(4)));
+        beginMoves();
+
+        assertThat(state.replicaNodes(state.bucket("b").orElseThrow(), 0)).contains(joiner.id());
+    }
+
+    @Test
+    void an_aborted_addition_leaves_a_former_replica() {
+        create("b", replicas(1));
+        apply(new ChangeBucket("b", replicas(2)));
+        beginMoves();
+
+        apply(new ClusterChange.AbortMove(new ClusterChange.MoveId(0, state.epoch())));
+
+        assertThat(state.layout().formerReplicas()).hasSize(1);
+    }
+
+    private void beginMoves() {
+        state.memberIds().forEach(node -> apply(new ClusterChange.BeginMoves(node, 1)));
+    }
+
+    private void finishMove() {
+        Move move = state.layout().moves().get(0);
+        apply(new ClusterChange.FinishMoves(List.of(new ClusterChange.MoveId(0, move.startEpoch()))));
+    }
+
+    private static BucketOptions quorums(int read, int write) {
+        return BucketOptions.builder().readQuorum(read).writeQuorum(write).build();
     }
 
     private static BucketOptions replicas(int count) {

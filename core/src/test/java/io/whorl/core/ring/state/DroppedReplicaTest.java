@@ -93,4 +93,15 @@ class DroppedReplicaTest {
         ClusterChange.ReplicasDropped current = RingFixtures.dropped(state, owner, 0);
         assertThat(Optional.of(ChangeCodec.decode(ChangeCodec.encode(current)))).contains(current);
     }
+
+    @Test
+    void a_report_about_another_node_or_partition_does_not_end_a_replica() {
+        NodeId node = createFormerReplica();
+        ClusterChange ofOtherNode = RingFixtures.dropped(state, node.equals(A) ? B : A, 0);
+        ClusterChange ofOtherPartition =
+                new ClusterChange.ReplicasDropped(node, List.of(new ClusterChange.DroppedPartition(1, state.epoch())));
+
+        assertThat(state.after(ofOtherNode).verdict()).isEqualTo(ClusterChange.ALREADY_APPLIED);
+        assertThat(state.after(ofOtherPartition).verdict()).isEqualTo(ClusterChange.ALREADY_APPLIED);
+    }
 }

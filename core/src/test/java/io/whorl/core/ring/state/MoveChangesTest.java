@@ -181,6 +181,10 @@ class MoveChangesTest {
         state = result.state();
         if (result.verdict() == ClusterChange.APPLIED) {
             assertThat(state.epoch()).isEqualTo(before.epoch() + 1);
+            if (!(change instanceof ClusterChange.DropBucket)) {
+                assertThatChangedMovesHaveNewEpochs(before);
+            }
+            assertThatNoReplicaIsForgotten(before, change);
             if (!(change instanceof ClusterChange.BeginMoves || change instanceof ClusterChange.CreateBucket)) {
                 assertThat(state.after(change).verdict()).isNotEqualTo(ClusterChange.APPLIED);
             }
@@ -299,6 +303,41 @@ class MoveChangesTest {
                 assertThat(state.slots(bucket, partition).readers())
                         .hasSize(Math.min(
                                 bucket.options().replicas(), state.members().size()));
+            }
+        }
+    }
+
+    private void assertThatChangedMovesHaveNewEpochs(ClusterState before) {
+        for (int partition = 0; partition < state.ring().partitions(); partition++) {
+            if (!state.layout().move(partition).equals(before.layout().move(partition))) {
+                assertThat(state.layout().slotChangeEpoch(partition)).isEqualTo(state.epoch());
+            }
+        }
+    }
+
+    /** A node that may have writes stays a replica node until it reports that it has dropped them, or is removed. */
+    private void assertThatNoReplicaIsForgotten(ClusterState before, ClusterChange change) {
+        List<NodeId> keeping = new ArrayList<>(state.unremovedIds());
+        if (change instanceof ClusterChange.ReplicasDropped dropped) {
+            keeping.remove(dropped.node());
+        }
+        for (BucketDefinition bucket : state.buckets()) {
+            Optional<BucketDefinition> earlier = before.bucket(bucket.number());
+            for (int partition = 0;
+                    earlier.isPresent() && partition < state.ring().partitions();
+                    partition++) {
+                List<NodeId> forgotten = new ArrayList<>(before.replicaNodes(earlier.get(), partition));
+                forgotten.retainAll(keeping);
+                // An excluded owner is remembered by its move.
+                state.layout()
+                        .move(partition)
+                        .filter(move -> move.phase() == MovePhase.EXCLUDED)
+                        .flatMap(Move::outgoing)
+                        .ifPresent(forgotten::remove);
+                forgotten.removeAll(state.replicaNodes(bucket, partition));
+                assertThat(forgotten)
+                        .as("partition %d after %s", partition, change)
+                        .isEmpty();
             }
         }
     }

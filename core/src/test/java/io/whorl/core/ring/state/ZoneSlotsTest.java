@@ -126,4 +126,16 @@ class ZoneSlotsTest {
     void an_unknown_zone_has_no_slots() {
         assertThat(ZoneSlots.of(state, BUCKET, 0, "c").count()).isZero();
     }
+
+    @Test
+    void a_removed_member_does_not_become_a_reader_while_its_slot_is_being_removed() {
+        ClusterState moving =
+                state.after(new ClusterChange.Remove(new NodeId(5))).state();
+        for (NodeId driver : state.memberIds()) {
+            moving = moving.after(new ClusterChange.BeginMoves(driver, 1)).state();
+        }
+
+        assertThat(moving.layout().moves()).hasSize(1);
+        assertThat(ZoneSlots.of(moving, BUCKET, 0, "b").readers()).containsExactly(new NodeId(4));
+    }
 }
