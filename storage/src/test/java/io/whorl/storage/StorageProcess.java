@@ -31,7 +31,8 @@ public final class StorageProcess {
         return start(StorageProcess.class, prefix, jvmOptions, mode, directory);
     }
 
-    static Process start(Class<?> main, List<String> prefix, List<String> jvmOptions, String mode, Path directory)
+    public static Process start(
+            Class<?> main, List<String> prefix, List<String> jvmOptions, String mode, Path directory)
             throws IOException {
         List<String> command = new ArrayList<>(prefix);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

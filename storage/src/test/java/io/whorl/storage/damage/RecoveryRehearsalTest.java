@@ -5,13 +5,17 @@ import static io.whorl.storage.TestDatabase.damageMiddle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.spi.Space;
+import io.whorl.core.spi.WriteBatch;
+import io.whorl.core.store.layout.ReplicaKeys;
 import io.whorl.storage.HeapStorageEngine;
 import io.whorl.storage.TestDatabase;
 import io.whorl.storage.directory.DataDirectory;
 import io.whorl.storage.directory.DurableMarker;
 import io.whorl.storage.files.RocksNames;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +30,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -113,6 +118,35 @@ class RecoveryRehearsalTest {
             assertThatThrownBy(() -> RecoveryRehearsal.run(rocks.database(), 0, options, families))
                     .hasMessageContaining(oldest.getFileName() + " is missing, or shorter");
         }
+    }
+
+    @Test
+    void a_repair_stores_its_quarantine_marks_although_the_close_of_its_copy_flushes_nothing() throws Exception {
+        ReplicaId replica = new ReplicaId(1, 0);
+        HeapStorageEngine metadata = new HeapStorageEngine();
+        metadata.apply(new WriteBatch().put(Space.META, ReplicaKeys.used(replica), new byte[0]));
+        damageMiddle(database.writeTable(Space.RECORDS, ReplicaKeys.record(replica, new byte[1])));
+
+        new DatabaseRepair(withoutFlushAtCloseOfClone(), metadata, new LossFence()).run(Space.RECORDS, any -> true);
+        database.reopen();
+
+        assertThat(rocks.db().get(rocks.family(Space.META), ReplicaKeys.health(replica)))
+                .isNotNull();
+    }
+
+    /** Stands for a failure of the flush in RocksDB's close, which is not reported. */
+    private RepairableDatabase withoutFlushAtCloseOfClone() {
+        return (RepairableDatabase) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {RepairableDatabase.class}, (proxy, method, args) -> {
+                    Object result = method.invoke(rocks, args);
+                    if (result instanceof RepairableDatabase clone) {
+                        clone.db()
+                                .setDBOptions(MutableDBOptions.builder()
+                                        .setAvoidFlushDuringShutdown(true)
+                                        .build());
+                    }
+                    return result;
+                });
     }
 
     private static Path logIn(Path directory) throws IOException {

@@ -18,8 +18,10 @@ import java.io.File;
 import java.lang.reflect.InvocationTargetException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -162,6 +164,37 @@ class DirectoryLockTest {
                 .hasMessageContaining("CURRENT");
         Files.write(current, bytes);
         open(directory).close();
+    }
+
+    @Test
+    void a_renewal_fails_for_as_long_as_another_process_holds_the_next_byte() throws Exception {
+        try (DirectoryLock lock = DirectoryLock.acquire(temporary)) {
+            Process rival = StorageProcess.start(RivalProcess.class, List.of(), List.of(), "lock", temporary);
+            try (BufferedReader lines = rival.inputReader()) {
+                assertThat(lines.readLine()).isEqualTo("locked");
+                assertThat(lock.renew()).isFalse();
+                assertThat(lock.renew()).isFalse();
+
+                rival.getOutputStream().close();
+                assertThat(lines.readLine()).isEqualTo("released");
+                assertThat(lock.renew()).isTrue();
+            } finally {
+                rival.destroyForcibly().waitFor();
+            }
+        }
+    }
+
+    /** Locks byte 2 until its input ends. Unlike a node, it has no renewals that could race with those of the test. */
+    static final class RivalProcess {
+        public static void main(String[] arguments) throws Exception {
+            try (FileChannel file =
+                    FileChannel.open(Path.of(arguments[1], DirectoryLock.FILE), StandardOpenOption.WRITE)) {
+                file.lock(2, 1, false);
+                System.out.println("locked");
+                System.in.read();
+            }
+            System.out.println("released");
+        }
     }
 
     private static StorageEngine open(Path directory) {

@@ -14,16 +14,20 @@ import io.whorl.storage.HeapStorageEngine;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The first node has been ready before. Its former databases may be deleted once it reports the cluster as rebuilt. */
 class EphemeralReadinessTest {
     private static final Duration MAX_STALL = Duration.ofSeconds(20);
 
     private final List<String> reports = new ArrayList<>();
+    private final MembershipStore store = new MembershipStore(new HeapStorageEngine());
     private SimulatedCluster cluster;
 
     @Test
@@ -57,6 +61,31 @@ class EphemeralReadinessTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_node_remains_a_newcomer_only_if_it_ends_before_it_is_ready(boolean ends) {
+        VirtualTime.run(world -> {
+            startCluster(world);
+            store.setNewcomer(true);
+            List<Runnable> held = new ArrayList<>();
+            Lane lane = new KernelLane(world.kernel());
+            startReadiness(world, (Lane) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {Lane.class},
+                    (proxy, method, args) -> method.getName().equals("execute")
+                            ? held.add((Runnable) args[0])
+                            : method.invoke(lane, args)));
+            world.await("the check ends", () -> !held.isEmpty());
+
+            if (ends) {
+                cluster.node(0).close();
+            }
+            held.forEach(Runnable::run);
+
+            assertThat(store.isNewcomer()).isEqualTo(ends);
+        });
+    }
+
     private void startCluster(World world) throws InterruptedException {
         cluster = world.cluster("simulated")
                 .options(config -> config.with(NodeOptions.ZONE, "").with(NodeOptions.PARTITIONS, 4))
@@ -66,16 +95,15 @@ class EphemeralReadinessTest {
     }
 
     private void startReadiness(World world) {
+        startReadiness(world, new KernelLane(world.kernel()));
+    }
+
+    private void startReadiness(World world, Lane readinessLane) {
         Node node = cluster.node(0).protocol();
         Lane lane = new KernelLane(world.kernel());
         RollingRestart restart = new RollingRestart(
                 node.monitor(), node.dataReports(), lane, cluster.node(0).requests());
-        new EphemeralReadiness(
-                        node.monitor(),
-                        restart,
-                        new MembershipStore(new HeapStorageEngine()),
-                        lane,
-                        MAX_STALL.toNanos())
+        new EphemeralReadiness(node.monitor(), restart, store, readinessLane, MAX_STALL.toNanos())
                 .start(() -> reports.add("rebuilt"), () -> reports.add("ready"));
     }
 }

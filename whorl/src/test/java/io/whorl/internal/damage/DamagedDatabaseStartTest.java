@@ -128,6 +128,18 @@ class DamagedDatabaseStartTest {
         assertThat(table).exists();
     }
 
+    @Test
+    void a_database_whose_cluster_state_is_unreadable_is_not_discarded_for_an_older_one() throws IOException {
+        setAside().setAside();
+        byte[] unreadable = ADMITTED.clone();
+        unreadable[unreadable.length - 1] ^= 1;
+        try (StorageEngine engine = openEngine()) {
+            engine.apply(stateOf(unreadable));
+        }
+
+        assertThat(startAndReadState(config, ADDRESS)).isEqualTo(unreadable);
+    }
+
     private byte[] startAndReadState(Config options, Address address) {
         SelfReplacement replacement = new SelfReplacement(options, directory);
         StorageEngine engine = replacement.open(() -> Optional.of(address));

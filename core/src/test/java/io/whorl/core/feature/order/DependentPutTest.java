@@ -201,6 +201,19 @@ class DependentPutTest extends OnePartitionFixture {
         assertThat(add.result.total()).isOne();
     }
 
+    @Test
+    void an_add_with_an_expiry_reads_every_acknowledged_add() {
+        addOnLastNodeOnly();
+        ShardContext shard = shard(nodes.get(0));
+        Mutation add = Mutation.addition(1, shard.clock().upper() + 60_000);
+        RecordingCallback<QuorumRecord> read = new RecordingCallback<>();
+
+        new CounterRead(new UpdateOrder(shard), new SubtotalClaims(shard), params(), add).begin(read);
+        world.until(read::isDone);
+
+        assertThat(Subtotal.total(read.result.record().siblings())).isEqualTo(11);
+    }
+
     private RecordingCallback<WriteResult> addToPartlyDeletedCounter() {
         addOnLastNodeOnly();
         write(TOTAL);
