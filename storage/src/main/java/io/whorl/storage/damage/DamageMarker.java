@@ -51,7 +51,9 @@ public final class DamageMarker {
     }
 
     public void write(String table) {
-        SealedFile.write(file, new ByteWriter().text(table));
+        if (!names(table)) {
+            SealedFile.write(file, new ByteWriter().text(table));
+        }
     }
 
     public void delete() {

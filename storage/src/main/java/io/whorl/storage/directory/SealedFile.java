@@ -12,7 +12,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads and writes small files that a node can do without. They are not synced, and a damaged one counts as absent. */
+/**
+ * Reads and writes small files that a node can do without. They are not synced, and a damaged one counts as absent.
+ *
+ * <p>A file is replaced in place, because a full disk has no room for a second one. The methods are synchronized so that no
+ * thread finds it empty meanwhile.
+ */
 public final class SealedFile {
     private static final Logger LOG = LoggerFactory.getLogger(SealedFile.class);
     private static final byte FORMAT = 1;
@@ -21,7 +26,7 @@ public final class SealedFile {
     private SealedFile() {}
 
     /** Returns the content, or empty if the file is absent or cannot be read. */
-    public static Optional<ByteReader> read(Path file) {
+    public static synchronized Optional<ByteReader> read(Path file) {
         if (!file.toFile().exists()) {
             return Optional.empty();
         }
@@ -34,7 +39,7 @@ public final class SealedFile {
     }
 
     /** Replaces the content, and returns false if that has failed. */
-    public static boolean write(Path file, ByteWriter content) {
+    public static synchronized boolean write(Path file, ByteWriter content) {
         try (FileOutputStream out = new FileOutputStream(file.toFile())) {
             out.write(ChecksumEnvelope.seal(FORMAT, content.toByteArray()));
             return true;
