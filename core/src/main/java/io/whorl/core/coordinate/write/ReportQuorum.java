@@ -56,7 +56,7 @@ final class ReportQuorum {
         return unreported.stream().filter(tally::isOutstanding).count() >= missing;
     }
 
-    /** Called when the slots have changed again, so that the check of the previous attempt does not count. */
+    /** Called when the slots have changed again. The new attempt gets its own check, unless one has already succeeded. */
     void onRestart() {
         check = CheckState.NOT_BEGUN;
     }

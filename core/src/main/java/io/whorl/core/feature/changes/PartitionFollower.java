@@ -31,7 +31,8 @@ import java.util.OptionalLong;
  * <p>If no dot log reaches back to the position, the follower lists the partition. Its position then becomes what the
  * source had seen when the listing <em>began</em>, because a later write may be behind the cursor. If no replica has
  * seen the floor for five seconds, a delivered write may have been lost. The follower then forgets both sets, and lists
- * everything. {@code ChangeStreamModel} explores these rules.
+ * everything. {@code ChangeStreamModel} explores these rules. With {@link FollowScope#awaitsQuorum}, the five seconds begin
+ * only when a read quorum responds.
  */
 final class PartitionFollower {
     private static final long FLOOR_TIMEOUT_NANOS = 5_000_000_000L;
