@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Outcome;
 import io.whorl.core.message.ChangeMessage;
+import io.whorl.core.message.value.Failure.FailureType;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
@@ -73,5 +74,19 @@ class ChangeOutcomeTest {
 
         assertThat(requests).isNotEmpty();
         assertThat(world.count(ChangeMessage.ChangeFailed.class)).isZero();
+    }
+
+    @Test
+    void the_outcome_is_unknown_if_the_requester_closes_before_a_voter_has_answered() {
+        world.loses = message -> message.is(ChangeMessage.ChangeFailed.class);
+        world.sent.clear();
+        RecordingCallback<BucketDefinition> created = requester.createBucket("b", BucketOptions.defaults());
+        world.until(() -> world.count(ChangeMessage.ChangeRequest.class) > 0);
+
+        requester.node.close(() -> {});
+        world.until(created::isDone);
+
+        assertThat(created.failure.kind()).isEqualTo(FailureType.NODE_CLOSED);
+        assertThat(created.failure.outcome()).isEqualTo(Outcome.UNKNOWN);
     }
 }

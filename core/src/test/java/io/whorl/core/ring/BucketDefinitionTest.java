@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Conflicts;
 import io.whorl.api.Durability;
+import io.whorl.api.IndexField;
 import io.whorl.api.Quorums;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,5 +69,27 @@ class BucketDefinitionTest {
     void the_fingerprint_is_the_same_in_every_release() {
         assertThat(Long.toHexString(new BucketDefinition(1, "carts", DEFAULTS).fingerprint()))
                 .isEqualTo("7f1fdba02998a56b");
+    }
+
+    @Test
+    void each_kind_of_bucket_has_its_own_fingerprint() {
+        Stream<BucketOptions.Builder> kinds = Stream.of(
+                BucketOptions.builder(),
+                BucketOptions.builder().partitionKeys(),
+                BucketOptions.builder().counters(),
+                BucketOptions.builder().linearizable());
+
+        assertThat(kinds.map(kind -> new BucketDefinition(
+                                1, "a", kind.durability(Durability.FSYNC).build())
+                        .fingerprint()))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void a_new_index_changes_the_definition() {
+        BucketDefinition plain = new BucketDefinition(1, "a", DEFAULTS);
+
+        assertThat(plain.withIndexes(List.of(new IndexDefinition(2, IndexField.text("")))))
+                .isNotEqualTo(plain);
     }
 }

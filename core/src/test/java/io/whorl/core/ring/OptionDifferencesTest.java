@@ -68,4 +68,23 @@ class OptionDifferencesTest {
         assertThat(BucketOptions.class.getRecordComponents())
                 .allSatisfy(option -> assertThat(differences).contains(option.getName() + " is "));
     }
+
+    @Test
+    void the_options_that_decide_how_stored_data_is_read_cannot_change() {
+        assertThat(OptionDifferences.fixed(
+                        DEFAULTS,
+                        BucketOptions.builder()
+                                .conflicts(Conflicts.LAST_WRITE_WINS)
+                                .build()))
+                .contains("conflicts is ");
+        assertThat(OptionDifferences.fixed(
+                        DEFAULTS, BucketOptions.builder().partitionKeys().build()))
+                .contains("partitionKeys is ");
+        assertThat(OptionDifferences.fixed(
+                        DEFAULTS, BucketOptions.builder().counters().build()))
+                .contains("counters is ");
+        assertThat(OptionDifferences.fixed(
+                        DEFAULTS, BucketOptions.builder().linearizable().build()))
+                .contains("linearizable is ");
+    }
 }

@@ -211,6 +211,20 @@ class SafeStopCheckTest {
         });
     }
 
+    @Test
+    void a_node_that_closes_does_not_tell_a_waiting_caller_that_the_next_may_stop() {
+        VirtualTime.run(world -> {
+            start(world, 3, 3, true);
+            cluster.stop(2);
+            CompletableFuture<Void> caller = world.spawn("caller", () -> assertWaits("closing or closed"));
+            world.sleep(Duration.ofSeconds(1));
+
+            cluster.stop(0);
+
+            world.await("the call has failed", caller::isDone);
+        });
+    }
+
     private void dropReportsOf(int index) {
         cluster.network()
                 .holdMessages((sender, message) -> sender.index() == index && message instanceof DataMessage.DataReport

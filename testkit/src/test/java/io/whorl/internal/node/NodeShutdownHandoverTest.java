@@ -13,6 +13,7 @@ import io.whorl.core.node.NodeMonitor;
 import io.whorl.core.ring.Member;
 import io.whorl.core.ring.state.ClusterState;
 import io.whorl.internal.HostOptions;
+import io.whorl.testkit.TestCluster;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.product.World;
@@ -202,6 +203,31 @@ class NodeShutdownHandoverTest {
             assertThat(Thread.interrupted()).isTrue();
             assertThat(state().has(joiner.id(), Member.MembershipStatus.ACTIVE)).isFalse();
         });
+    }
+
+    @Test
+    void an_ephemeral_node_that_is_still_a_member_does_not_join_afresh() {
+        VirtualTime.run(world -> {
+            SimulatedCluster single = world.cluster("simulated")
+                    .nodes(1)
+                    .options(config -> config.with(NodeOptions.EPHEMERAL, true))
+                    .start();
+
+            single.stop(0);
+
+            assertThat(single.node(0).canJoinAfresh()).isFalse();
+        });
+    }
+
+    @Test
+    void a_node_that_is_not_ephemeral_does_not_join_afresh_after_it_has_left() {
+        try (TestCluster pair = TestCluster.builder(2).partitions(2).start()) {
+            EmbeddedNode node = (EmbeddedNode) pair.node(1);
+
+            pair.leave(1);
+
+            assertThat(node.canJoinAfresh()).isFalse();
+        }
     }
 
     private SimulatedHost joinWithStalledMoves() throws InterruptedException {
