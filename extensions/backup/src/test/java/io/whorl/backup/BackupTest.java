@@ -18,6 +18,7 @@ import io.whorl.api.Conflicts;
 import io.whorl.api.IndexField;
 import io.whorl.api.Quorums;
 import io.whorl.api.WriteOptions;
+import io.whorl.internal.scan.ScanHandle;
 import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.io.IOException;
@@ -34,6 +35,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -511,6 +513,68 @@ class BackupTest {
             assertThat(carts(node).fetch("alice").expiry())
                     .as("a value that was saved without an expiry does not get the bucket's")
                     .isEmpty();
+        }
+    }
+
+    @Test
+    void a_restored_bucket_has_all_options_of_the_saved_one() {
+        try (Whorl node = builder().partitions(1).start();
+                Whorl other = builder().partitions(1).start()) {
+            node.createBucket(
+                    "sessions",
+                    BucketOptions.builder()
+                            .readQuorum(1)
+                            .writeQuorum(3)
+                            .expireAfter(Duration.ofHours(1))
+                            .keepChanges(Duration.ofHours(2))
+                            .build());
+            node.createBucket(
+                    "cache", BucketOptions.builder().maxBytes(64 << 20).build());
+            Backup.of(node).to(monday);
+
+            Restore.from(monday).into(other);
+
+            assertThat(other.buckets()).isEqualTo(node.buckets());
+        }
+    }
+
+    @Test
+    void a_partition_is_saved_beyond_its_first_page() {
+        try (Whorl node = builder().partitions(1).start()) {
+            IntStream.rangeClosed(0, ScanHandle.MAX_PAGE_KEYS)
+                    .forEach(i -> carts(node).put("user-" + i, "book"));
+
+            assertThat(Backup.of(node).to(monday).keys()).containsEntry("carts", ScanHandle.MAX_PAGE_KEYS + 1L);
+        }
+    }
+
+    @Test
+    void a_second_backup_is_rejected_while_the_first_writes_the_directory() {
+        try (Whorl node = builder().partitions(1).start()) {
+            carts(node).put("alice", "book");
+            Backup first = Backup.of(node).progress(progress -> Backup.of(node).to(monday));
+
+            assertThatThrownBy(() -> first.to(monday)).hasMessageContaining("is being written by another backup");
+        }
+    }
+
+    @Test
+    void a_differential_backup_saves_a_changed_expiry_and_the_delete_of_an_older_sibling() {
+        Path tuesday = directory.resolve("tuesday");
+        try (Whorl node = builder().partitions(1).start()) {
+            carts(node).put("alice", "book", Duration.ofHours(1));
+            CausalContext empty = carts(node).fetch("bob").context();
+            CausalContext older = carts(node).put("bob", "older", empty);
+            carts(node).put("bob", "newer", empty);
+            Backup.of(node).to(monday);
+            carts(node).put("alice", "book");
+            carts(node).delete("bob", older);
+            Backup.of(node).since(monday).to(tuesday);
+
+            Restore.from(tuesday).into(node);
+
+            assertThat(carts(node).fetch("alice").expiry()).isEmpty();
+            assertThat(carts(node).fetch("bob").values()).containsExactly("newer");
         }
     }
 }

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
@@ -402,5 +403,38 @@ class ExportImportTest {
                 .into(node, name);
 
         assertThat(written).containsExactly(4L, 8L, 9L);
+    }
+
+    @Test
+    void later_options_do_not_undo_keep_existing() throws IOException {
+        bucket.put("alice", "lamp");
+        Path file = Files.writeString(directory.resolve("carts.csv"), "key,value\nalice,book\n");
+
+        Import.from(file)
+                .keepExisting()
+                .ignoreExpires()
+                .separator(',')
+                .progress(progress -> {})
+                .into(node, name);
+
+        assertThat(bucket.get("alice")).contains("lamp");
+    }
+
+    @Test
+    void a_counter_that_never_expires_does_not_get_the_expiry_of_its_bucket() throws IOException {
+        String visits = name + "-visits";
+        node.createBucket(
+                visits,
+                BucketOptions.builder()
+                        .counters()
+                        .expireAfter(Duration.ofHours(1))
+                        .build());
+        Path file = Files.writeString(directory.resolve("visits.csv"), "key,count,expires\nhome,41,never\n");
+
+        Import.from(file).into(node, visits);
+
+        assertThat(node.counters(visits, Codec.utf8()).scanVersions().stream()
+                        .map(counter -> counter.getValue().expiry()))
+                .containsExactly(Optional.empty());
     }
 }

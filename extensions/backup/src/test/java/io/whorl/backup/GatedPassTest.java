@@ -165,4 +165,40 @@ class GatedPassTest {
         assertThat(Duration.between(other.clusterTime(), Instant.ofEpochMilli(expiries.get("'held'"))))
                 .isBetween(Duration.ofHours(23), Duration.ofHours(25));
     }
+
+    @Test
+    void a_transaction_may_fill_an_empty_part_and_empty_a_saved_one() {
+        Registers<String, Long> east = accounts(node, "east");
+        Registers<String, Long> west = accounts(node, "west");
+        east.putIfAbsent("only", 10L);
+
+        afterFirstPass(() -> node.transact(tx -> {
+                    tx.remove(east, "only");
+                    tx.put(west, "only", 10L);
+                    return null;
+                }))
+                .to(directory);
+
+        assertRestoresTheCurrentState(directory);
+    }
+
+    @Test
+    void a_bucket_that_is_dropped_between_the_passes_is_neither_created_again_nor_saved_as_empty() {
+        accounts(node, "east").putIfAbsent("a0", 10L);
+        transfer();
+
+        BackupReport report = afterFirstPass(() -> node.dropBucket("east")).to(directory);
+
+        assertThat(report.transactionsConsistent()).isFalse();
+        assertThat(report.keys()).containsEntry("east", 2L);
+        assertThat(node.buckets()).doesNotContainKey("east");
+    }
+
+    private Backup afterFirstPass(Runnable action) {
+        return Backup.of(node).progress(progress -> {
+            if (progress.bucket().equals("west") && progress.parts() == 2) {
+                action.run();
+            }
+        });
+    }
 }

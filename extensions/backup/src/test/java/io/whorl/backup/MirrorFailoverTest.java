@@ -32,7 +32,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An application has switched to the spare, and then the source returns with its mirror. On virtual time. */
-@Tag("slow")
 class MirrorFailoverTest {
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final Duration HOUR = Duration.ofHours(1);
@@ -141,6 +140,7 @@ class MirrorFailoverTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("slow")
     void every_kind_of_change_to_the_spare_stays_until_an_overwrite(boolean keepsRunning) {
         withClusters(() -> {
             fillEveryKind();
@@ -264,6 +264,7 @@ class MirrorFailoverTest {
     }
 
     @Test
+    @Tag("slow")
     void an_unused_spare_without_a_ledger_receives_the_changes_since_its_position() {
         withClusters(() -> {
             mirrorOrders(false);
@@ -278,6 +279,7 @@ class MirrorFailoverTest {
     }
 
     @Test
+    @Tag("slow")
     void an_expiry_is_no_delete_and_the_ledger_forgets_keys_that_are_gone() {
         withClusters(() -> {
             orders(source).put("a", "open", Duration.ofSeconds(10));

@@ -35,7 +35,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Mirrors during outages and losses, on virtual time. */
-@Tag("slow")
 class MirrorOutageTest {
     private static final Duration LONG = Duration.ofMinutes(2);
     private static final Set<String> KEYS =
@@ -151,6 +150,7 @@ class MirrorOutageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_second_mirror_stands_by_until_the_first_is_closed_and_one_in_the_opposite_direction_is_rejected() {
         withClusters(3, () -> {
             RunningMirror first = startCurrent();
@@ -178,6 +178,7 @@ class MirrorOutageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_mirror_that_is_killed_is_replaced_when_its_lease_has_ended() {
         withClusters(3, () -> {
             Machine machine = startCurrentElsewhere();
@@ -241,6 +242,7 @@ class MirrorOutageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_mirror_outlasts_outages_of_both_clusters() {
         withClusters(3, () -> {
             RunningMirror mirror = startCurrent();
@@ -262,6 +264,7 @@ class MirrorOutageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_successor_removes_the_sibling_that_a_write_of_its_predecessor_has_left_on_one_replica() {
         withClusters(3, () -> {
             runOnce(mirror());
@@ -286,6 +289,7 @@ class MirrorOutageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"node", "client"})
+    @Tag("slow")
     void a_mirror_is_retrying_and_not_current_while_some_partitions_are_unreachable(String side) {
         withClusters(1, () -> {
             RunningMirror mirror = Mirror.of(side.equals("node") ? source.node(0) : sourceClient)
@@ -310,6 +314,7 @@ class MirrorOutageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_running_mirror_and_its_successor_keep_lost_keys_until_the_loss_is_accepted() {
         withClusters(1, () -> {
             try (RunningMirror running = startCurrent()) {
@@ -446,6 +451,7 @@ class MirrorOutageTest {
     }
 
     @Test
+    @Tag("slow")
     void deployments_of_the_source_do_not_block_a_mirror_that_has_missed_deletes() {
         retirementThreshold = 1;
         withClusters(3, () -> {
@@ -462,6 +468,7 @@ class MirrorOutageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_loss_that_is_resolved_does_not_make_a_later_missed_delete_look_like_one() {
         retirementThreshold = 1;
         withClusters(3, () -> {
@@ -494,6 +501,7 @@ class MirrorOutageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"source", "spare"})
+    @Tag("slow")
     void a_new_cluster_at_the_address_of_one_side_blocks_the_mirror_and_neither_cluster_is_changed(String side) {
         withClusters(3, () -> {
             SimulatedCluster rebuilt = side.equals("source") ? source : spare;
@@ -517,6 +525,7 @@ class MirrorOutageTest {
 
     @ParameterizedTest(name = "with the planted bug: {0}")
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void only_the_report_of_a_loss_keeps_later_puts_from_replacing_the_last_copies(boolean isPlanted) {
         plantedBug = Optional.of(PlantedBug.MIRROR_IGNORES_REPORTED_LOSS).filter(bug -> isPlanted);
         withClusters(1, () -> {
@@ -539,6 +548,7 @@ class MirrorOutageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_mirror_that_ignores_lost_writes_erases_their_last_copies() {
         plantedBug = Optional.of(PlantedBug.MIRROR_IGNORES_LOST_WRITES);
         withClusters(3, () -> {

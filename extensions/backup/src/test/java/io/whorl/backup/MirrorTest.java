@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-@Tag("slow")
 class MirrorTest {
     private static final Duration LONG = Duration.ofMinutes(2);
 
@@ -92,6 +91,7 @@ class MirrorTest {
     }
 
     @Test
+    @Tag("slow")
     void the_spare_gets_the_earlier_and_the_later_indexes_of_the_source() {
         carts(source).put("alice", "[\"book\",12]");
         carts(source).index(IndexField.text("/0"));
@@ -106,6 +106,7 @@ class MirrorTest {
     }
 
     @Test
+    @Tag("slow")
     void an_index_that_is_dropped_in_the_spare_is_created_again() {
         carts(source).index(IndexField.text("/0"));
         try (RunningMirror mirror = Mirror.of(source).to(spare)) {
@@ -119,6 +120,7 @@ class MirrorTest {
     }
 
     @Test
+    @Tag("slow")
     void the_example_of_the_manual_copies_one_bucket() {
         carts(source).putAll(IntStream.range(0, 2_500).boxed().collect(Collectors.toMap(i -> "k" + i, i -> "v" + i)));
         visits(source).add("home", 1);
@@ -287,6 +289,7 @@ class MirrorTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"source", "spare"})
+    @Tag("slow")
     void a_problem_names_its_cluster(String failing) {
         carts(source).put("alice", "book");
         try (RunningMirror mirror = Mirror.of(source).bucket("carts").to(spare)) {
@@ -315,6 +318,7 @@ class MirrorTest {
     }
 
     @Test
+    @Tag("slow")
     void mistakes_are_rejected_before_anything_is_written() {
         assertRejected(Mirror.of(source), source, "the same cluster");
         carts(source).put("alice", "book");
@@ -342,6 +346,7 @@ class MirrorTest {
     }
 
     @Test
+    @Tag("slow")
     void the_spare_keeps_its_data_if_the_source_is_dropped_or_new() {
         carts(source).put("alice", "book");
         try (RunningMirror mirror =

@@ -31,12 +31,12 @@ import org.junit.jupiter.api.Test;
  * Cuts the power of a whole cluster right after a mirror or a restore has written to buckets with the default durability
  * {@code ASYNC}. Both record their progress, and would never write those keys again.
  */
-@Tag("slow")
 class PowerCutTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int KEYS = 40;
 
     @Test
+    @Tag("slow")
     void the_spare_keeps_what_a_mirror_has_written() {
         VirtualTime.run(world -> {
             BucketOperations source = world.cluster("source").nodes(1).start().anyNode();

@@ -391,4 +391,40 @@ class PruneTest {
             assertRestorable(original);
         }
     }
+
+    @Test
+    void keeps_an_unfinished_backup_that_began_before_the_newest_one() throws IOException {
+        Path unfinished = full("1");
+        Files.delete(unfinished.resolve(BackupManifest.FINISHED));
+        full("2");
+
+        Prune.in(backups).keep(1);
+
+        assertThat(unfinished.resolve(BackupManifest.PLAN)).exists();
+    }
+
+    @Test
+    void copies_of_one_backup_count_once_and_are_kept_together() throws IOException {
+        Path older = full("1");
+        Path newest = full("2");
+        Path copy = backups.resolve("copy");
+        Files.createDirectories(part(copy).getParent());
+        Files.copy(part(newest), part(copy));
+        Files.copy(newest.resolve(BackupManifest.FINISHED), copy.resolve(BackupManifest.FINISHED));
+
+        assertThat(Prune.in(backups).keep(2)).isEmpty();
+        assertThat(Prune.in(backups).keep(1)).containsExactly(older);
+    }
+
+    @Test
+    void keeps_what_the_base_of_a_kept_backup_links_to() throws IOException {
+        Path source = full("1");
+        Path base = full("2");
+        Files.delete(part(base));
+        SymbolicLinks.create(part(base), part(source));
+        Backup.of(node).since(base).to(backups.resolve("3"));
+
+        assertThat(Prune.in(backups).keep(1)).isEmpty();
+        assertRestorable(backups.resolve("3"));
+    }
 }

@@ -12,6 +12,7 @@ import io.whorl.api.KeyEvent;
 import io.whorl.api.Lock;
 import io.whorl.api.Registers;
 import io.whorl.api.Subscription;
+import io.whorl.internal.scan.ScanHandle;
 import io.whorl.support.Waits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -227,5 +229,39 @@ class RegisterBackupTest {
 
         assertThat(Files.readString(monday.resolve(BackupManifest.FINISHED))).startsWith("whorl-backup 4\n");
         assertThat(Restore.from(tuesday).withRegisters().into(node)).containsEntry("holds", 1L);
+    }
+
+    @Test
+    void both_passes_read_a_partition_beyond_its_first_page() {
+        try (Whorl single =
+                Whorl.builder().requestTimeout(Waits.LIMIT).partitions(1).start()) {
+            Registers<String, String> seats = seats(single);
+            long count = ScanHandle.MAX_PAGE_KEYS + 1;
+            LongStream.range(0, count).forEach(i -> seats.putIfAbsent("seat-" + i, "free"));
+            assertThat(Backup.of(single).to(monday).keys()).containsEntry("seats", count);
+
+            // Only a cluster that has run a transaction gets the second pass.
+            single.transact(tx -> {
+                tx.put(seats, "seat-0", "alice");
+                tx.put(seats, "seat-1", "bob");
+                return null;
+            });
+            assertThat(Backup.of(single).to(directory.resolve("tuesday")).keys())
+                    .containsEntry("seats", count);
+        }
+    }
+
+    @Test
+    void a_saved_value_does_not_replace_the_register_of_a_running_group() {
+        other.bucket("carts", Codec.utf8(), Codec.utf8()).changes().consume("mail", event -> {});
+        String group = other.registers("whorl-consumers", Codec.utf8(), Codec.bytes())
+                .asMap()
+                .keySet()
+                .iterator()
+                .next();
+        node.registers("whorl-consumers", Codec.utf8(), Codec.utf8()).putIfAbsent(group, "other data");
+        assertThat(Backup.of(node).to(monday).keys()).containsEntry("whorl-consumers", 1L);
+
+        assertThat(Restore.from(monday).withRegisters().into(other)).containsEntry("whorl-consumers", 0L);
     }
 }

@@ -7,11 +7,13 @@ import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.backup.bucket.HintWait;
 import io.whorl.support.Waits;
 import io.whorl.testkit.TestCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.AfterEach;
@@ -179,5 +181,36 @@ class ResumeTest {
 
         interrupt(Restore.from(backup).keepExisting());
         assertThat(Restore.from(backup).resume().into(node)).containsEntry("carts", (long) KEYS);
+    }
+
+    @Test
+    void a_resumed_backup_keeps_the_start_time_and_the_warning_of_its_first_attempt() throws IOException {
+        interrupt(Backup.of(node));
+        BackupManifest plan = BackupManifest.read(backup, BackupManifest.PLAN).orElseThrow();
+        boolean mayLackHints = true;
+        new BackupManifest(
+                        Instant.EPOCH,
+                        Instant.EPOCH,
+                        0,
+                        plan.buckets(),
+                        plan.since(),
+                        plan.cluster(),
+                        false,
+                        false,
+                        List.of(),
+                        plan.bucketIds(),
+                        mayLackHints)
+                .write(backup, BackupManifest.PLAN);
+
+        assertThat(Backup.of(node).to(backup).begun()).isEqualTo(Instant.EPOCH);
+        assertThat(StderrCapture.during(() -> Backup.verify(backup))).contains(HintWait.WARNING);
+    }
+
+    @Test
+    void a_differential_backup_is_not_completed_as_a_full_one(@TempDir Path full) {
+        Backup.of(node).to(full);
+        interrupt(Backup.of(node).since(full));
+
+        assertThatThrownBy(() -> Backup.of(node).to(backup)).hasMessageContaining("a different full backup");
     }
 }

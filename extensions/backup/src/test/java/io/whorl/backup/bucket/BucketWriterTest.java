@@ -1,18 +1,32 @@
 package io.whorl.backup.bucket;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.Whorl;
 import io.whorl.api.Bucket;
+import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.api.ReadOptions;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.message.RepairMessage;
 import io.whorl.internal.raw.RawBucket;
 import io.whorl.support.Waits;
+import io.whorl.testkit.simulation.product.SimulatedCluster;
+import io.whorl.testkit.simulation.product.VirtualTime;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class BucketWriterTest {
+    private static final BucketOptions COUNTERS =
+            BucketOptions.builder().counters().build();
+
     @Test
     void a_writer_that_keeps_existing_values_keeps_one_that_arrives_after_its_check() {
         try (Whorl node =
@@ -35,5 +49,117 @@ class BucketWriterTest {
 
             assertThat(orders.fetch("1").values()).containsExactly("paid");
         }
+    }
+
+    @Test
+    void an_entry_that_has_expired_is_not_written() {
+        try (Whorl node = startNode()) {
+            List<BackupEntry> expired = List.of(entry(0, 7).withExpiry(1));
+
+            assertThat(BucketWriter.of(node, "values", BucketOptions.defaults(), false)
+                            .write(expired))
+                    .isZero();
+            assertThat(BucketWriter.of(node, "counters", COUNTERS, false).write(expired))
+                    .isZero();
+            assertThat(new RegisterWriter(node, "registers", false).write(expired))
+                    .isZero();
+        }
+    }
+
+    @Test
+    void every_counter_of_a_large_batch_is_written() {
+        try (Whorl node = startNode()) {
+            BucketWriter.of(node, "counters", COUNTERS, false)
+                    .write(IntStream.range(0, 200)
+                            .mapToObj(key -> entry(key, 7))
+                            .toList());
+
+            assertThat(node.counters("counters", Codec.int32()).scan().count()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void an_existing_key_at_the_end_of_a_large_batch_is_kept() {
+        try (Whorl node = startNode()) {
+            Bucket<Integer, Long> values = values(node);
+            values.put(199, 9L);
+
+            BucketWriter.of(node, "values", values.options(), true)
+                    .write(IntStream.range(0, 200)
+                            .mapToObj(key -> entry(key, 7, 8))
+                            .toList());
+
+            assertThat(values.fetch(199).values()).containsExactly(9L);
+        }
+    }
+
+    @Test
+    void a_batch_whose_puts_fail_does_not_count_as_written() {
+        try (Whorl node = startNode()) {
+            BucketWriter writer = BucketWriter.of(node, "values", BucketOptions.defaults(), false);
+            node.dropBucket("values");
+
+            assertThatThrownBy(() -> writer.write(List.of(entry(0, 7), entry(1, 7))))
+                    .hasMessageContaining("dropped");
+        }
+    }
+
+    @Test
+    void a_register_gets_a_version_above_the_saved_one_even_if_the_clock_is_behind() {
+        try (Whorl node = startNode()) {
+            long version = TimeUnit.MILLISECONDS.toMicros(
+                    node.clusterTime().plus(Duration.ofDays(1)).toEpochMilli());
+
+            new RegisterWriter(node, "registers", false).write(List.of(entry(0, 7, version)));
+
+            assertThat(node.registers("registers", Codec.int32(), Codec.int64())
+                            .get(0)
+                            .orElseThrow()
+                            .version())
+                    .isGreaterThan(version);
+        }
+    }
+
+    @Test
+    void siblings_replace_a_value_that_the_local_replica_has_missed() {
+        VirtualTime.run(world -> {
+            SimulatedCluster cluster = world.cluster("target")
+                    .options(config -> config.with(NodeOptions.PARTITIONS, 1))
+                    .start();
+            BucketOptions options = BucketOptions.builder().readQuorum(1).build();
+            cluster.node(0).createBucket("values", options);
+            cluster.settle();
+            cluster.stop(2);
+            values(cluster.node(0)).put(0, 9L);
+            cluster.network()
+                    .holdMessages((sender, message) -> message instanceof RepairMessage
+                            ? Duration.ofHours(1).toNanos()
+                            : 0);
+            cluster.startAll();
+            cluster.awaitReady();
+
+            BucketWriter.of(cluster.node(2), "values", options, false).write(List.of(entry(0, 7, 8)));
+
+            assertThat(values(cluster.node(0))
+                            .with(ReadOptions.quorum(3))
+                            .fetch(0)
+                            .values())
+                    .containsExactly(7L, 8L);
+        });
+    }
+
+    private static Whorl startNode() {
+        return Whorl.builder().requestTimeout(Waits.LIMIT).partitions(1).start();
+    }
+
+    private static Bucket<Integer, Long> values(Whorl node) {
+        return node.bucket("values", Codec.int32(), Codec.int64());
+    }
+
+    private static BackupEntry entry(int key, long... values) {
+        return new BackupEntry(
+                Codec.int32().encode(key),
+                0,
+                LongStream.of(values).mapToObj(Codec.int64()::encode).toList());
     }
 }

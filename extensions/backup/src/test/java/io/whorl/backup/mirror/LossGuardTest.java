@@ -39,6 +39,27 @@ class LossGuardTest {
                 .isFalse();
     }
 
+    @Test
+    void a_guard_that_cannot_read_the_reports_of_the_source_keeps_values_after_a_loss() {
+        // The guard has no members to ask.
+        assertThat(guard.reportedLoss()).isEmpty();
+
+        assertThat(guard.mayHaveLost(write(3), ABSENT_AFTER_TWO_WRITES, true)).isTrue();
+        assertThat(guard.reasonToKeep(null).orElseThrow()).hasMessageContaining("the right watch");
+    }
+
+    @Test
+    void the_source_must_have_seen_the_later_of_two_writes_that_the_spare_may_have() {
+        LedgerEntry either = entryOf(write(2)).or(entryOf(write(3)));
+
+        assertThat(guard.mayHaveLost(either.origin(), ABSENT_AFTER_TWO_WRITES, false))
+                .isTrue();
+    }
+
+    private static LedgerEntry entryOf(LatestWrite origin) {
+        return new LedgerEntry(List.of(1L), DotSet.empty(), List.of(), 0, 0, 0, 0, origin);
+    }
+
     private static LatestWrite write(long counter) {
         return new LatestWrite(Optional.of(new Dot(ACTOR, counter)), counter);
     }
