@@ -245,6 +245,10 @@ final class PurgeCompactor implements AutoCloseable {
         }
         long startNanos = System.nanoTime();
         try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true)) {
+            if (needsProbe() && new SnapshotProbe(rocks, space, withheld).suspendIfHeld()) {
+                reportSuspension();
+                return false;
+            }
             if (!requireSpace(total(MEMTABLE_BYTES_PROPERTY))) {
                 return false;
             }
@@ -261,7 +265,7 @@ final class PurgeCompactor implements AutoCloseable {
                 rewriteMovedFiles(slice);
                 withheld.onSlicePurged(usage());
                 if (space.spareBytes() < space.reserveBytes() && withheld.suspendIfLost(System.nanoTime())) {
-                    LOG.warn("A purge is blocked: {}", describeSuspension());
+                    reportSuspension();
                     return false;
                 }
             }
@@ -273,6 +277,21 @@ final class PurgeCompactor implements AutoCloseable {
             LOG.debug("the purge failed; deleted data remains in the files", e);
             return false;
         }
+    }
+
+    /**
+     * Returns true if the first slice would leave too little space under a snapshot. A purge whose space has come back is not
+     * probed again: on a file system that frees deleted files late, it would never get beyond the probe.
+     */
+    private boolean needsProbe() throws RocksDBException {
+        return !space.hasSpaceFor(total(SST_BYTES_PROPERTY))
+                && !space.hasSpaceFor(space.reserveBytes() + largestStepBytes())
+                && !withheld.hasReturned(usage());
+    }
+
+    private void reportSuspension() {
+        requiredBytes = 0;
+        LOG.warn("A purge is blocked: {}", describeSuspension());
     }
 
     private PurgeSlice nextOf(PurgePass pass) {

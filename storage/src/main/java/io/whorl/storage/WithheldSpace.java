@@ -62,13 +62,14 @@ final class WithheldSpace {
         withheldBytes = 0;
     }
 
-    void onSlicePurged(VolumeUsage usage) {
+    /** Returns the loss of capacity that counts for the slice. */
+    long onSlicePurged(VolumeUsage usage) {
         long lost = previous.capacity() - usage.capacity();
         long deleted = previous.bytesOf(name -> !usage.files().containsKey(name));
-        if (lost <= deleted + toleranceBytes) {
-            withheldBytes += Math.min(lost, deleted);
-        }
+        long counted = lost <= deleted + toleranceBytes ? Math.min(lost, deleted) : 0;
+        withheldBytes += counted;
         previous = usage;
+        return counted;
     }
 
     void onPurgeCompleted() {
@@ -90,6 +91,11 @@ final class WithheldSpace {
         return suspensions > 0;
     }
 
+    /** Returns true if a purge is suspended, and half of the space that it has cost is back. */
+    boolean hasReturned(VolumeUsage usage) {
+        return isSuspended() && usage.capacity() >= capacityToResume;
+    }
+
     /**
      * Returns true if the suspended purge should be tried again. A node that rejects writes has less to lose.
      *
@@ -97,7 +103,7 @@ final class WithheldSpace {
      */
     boolean mayResume(VolumeUsage usage, long nanos, boolean isDue) {
         boolean fitsTwice = usage.bytesOf(name -> true) <= usage.spareBytes();
-        if (fitsTwice || usage.capacity() >= capacityToResume) {
+        if (fitsTwice || hasReturned(usage)) {
             return true;
         }
         long waited = nanos - suspendedAt;

@@ -10,7 +10,6 @@ import io.whorl.storage.directory.DirectoryLossSignal;
 import io.whorl.storage.directory.FreeSpaceGuard;
 import io.whorl.storage.directory.TimeMarker;
 import java.io.File;
-import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -73,22 +72,9 @@ class SuspendedPurgeTest {
 
     /** Returns the directory as it would be on a volume of 3 MiB with {@link #freeBytes}. */
     private Path smallVolume() {
-        File volume = new File(directory.toString()) {
-            @Override
-            public long getTotalSpace() {
-                return 3 << 20;
-            }
-
-            @Override
-            public long getUsableSpace() {
-                measurements.incrementAndGet();
-                return freeBytes.get();
-            }
-        };
-        return (Path) Proxy.newProxyInstance(
-                getClass().getClassLoader(),
-                new Class<?>[] {Path.class},
-                (proxy, method, arguments) ->
-                        method.getName().equals("toFile") ? volume : method.invoke(directory, arguments));
+        return SimulatedVolume.of(directory, 3 << 20, () -> {
+            measurements.incrementAndGet();
+            return freeBytes.get();
+        });
     }
 }
