@@ -239,6 +239,23 @@ class LockLeasesTest {
         });
     }
 
+    @Test
+    void a_delayed_release_spares_the_lock_of_the_next_owner() {
+        LockCluster.run(cluster -> {
+            Lock cutOff = cluster.locks(2).acquire(KEY, HOUR, Duration.ZERO);
+            cluster.isolate(2);
+            cluster.sleep(DETECTION);
+            cutOff.close();
+            cluster.locks(0).forceRelease(KEY);
+            cluster.locks(0).acquire(KEY, HOUR, LEASE);
+
+            cluster.heal();
+            cluster.sleep(LEASE);
+
+            assertThat(cluster.locks(1).isLocked(KEY)).isTrue();
+        });
+    }
+
     /** Returns the locks of a client whose first write arrives after {@link #WRITE_DELAY}. */
     private static Locks locksWithDelayedWrite(LockCluster cluster, Duration requestTimeout)
             throws InterruptedException {

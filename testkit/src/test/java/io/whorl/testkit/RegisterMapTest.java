@@ -7,8 +7,10 @@ import io.whorl.api.Codec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentMap;
@@ -125,5 +127,31 @@ class RegisterMapTest {
         }
 
         assertThat(totals).doesNotHaveDuplicates().contains(1L, 128L);
+    }
+
+    @Test
+    void a_conditional_change_leaves_another_value_alone() {
+        ConcurrentMap<String, String> map = map(0, "conditions", Codec.utf8());
+        map.put("k", "v");
+
+        assertThat(map.remove("k", "other")).isFalse();
+        assertThat(map.replace("k", "other", "new")).isFalse();
+        assertThat(map.computeIfAbsent("k", key -> "new")).isEqualTo("v");
+        assertThat(map.replace("absent", "new")).isNull();
+
+        assertThat(map).containsOnly(Map.entry("k", "v"));
+    }
+
+    @Test
+    void an_iterator_writes_through() {
+        ConcurrentMap<String, String> map = map(0, "iterated", Codec.utf8());
+        map.put("k", "v");
+        Iterator<Map.Entry<String, String>> entries = map.entrySet().iterator();
+
+        entries.next().setValue("new");
+        assertThat(map.get("k")).isEqualTo("new");
+
+        entries.remove();
+        assertThat(map.get("k")).isNull();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.bugs.PlantedBug;
 import io.whorl.core.bugs.PlantedBugs;
+import io.whorl.core.message.ReplicaMessage.KeyedRecord;
 import io.whorl.core.message.value.Mutation;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.NodeId;
@@ -208,6 +209,74 @@ class StreamMergerTest {
         receiver.receive(replaced);
 
         assertThat(stored("a").siblings()).hasSize(1);
+    }
+
+    @Test
+    void a_partial_stream_keeps_a_concurrent_value() {
+        Dot own = put(receiver, "a");
+        Dot streamed = put(source, "a");
+
+        receivePartial("a", streamed);
+
+        assertThat(stored("a").siblingDots()).isEqualTo(DotSet.of(List.of(own, streamed)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_partial_stream_keeps_a_value_of_another_unfinished_stream(boolean isAbandoned) {
+        Replica other = open(new TestStorage(), 3);
+        NodeId otherNode = new NodeId(8);
+        Dot earlier = put(other, "a");
+        receiver.repair().receiveStreamed(otherNode, other.seen(), StreamPages.whole(other, receiver));
+        if (isAbandoned) {
+            receiver.repair().abandonStream(otherNode);
+        }
+        Dot streamed = put(source, "a");
+
+        receivePartial("a", streamed);
+
+        assertThat(stored("a").siblingDots()).isEqualTo(DotSet.of(List.of(earlier, streamed)));
+    }
+
+    @Test
+    void a_partial_stream_does_not_undo_a_delete_that_read_repair_has_brought() {
+        Dot streamed = put(source, "a");
+        receiver.receive(new IncomingRecord(bytes("a"), new Record(List.of(), DotSet.of(streamed)), DotSet.empty()));
+
+        receivePartial("a", streamed);
+
+        assertThat(stored("a").siblings()).isEmpty();
+    }
+
+    @Test
+    void a_write_that_is_newer_than_its_stream_is_logged_for_the_other_replicas() {
+        Dot newer = put(source, "a");
+
+        receiver.repair().receiveStreamed(PEER, DotSet.empty(), StreamPages.whole(source, receiver));
+
+        assertThat(receiver.repair().missing(DotSet.empty(), Integer.MAX_VALUE).entries())
+                .extracting(KeyedRecord::dots)
+                .containsExactly(DotSet.of(newer));
+    }
+
+    @Test
+    void a_stream_brings_the_own_context_of_a_record_whose_values_are_current() {
+        receiver.receive(incoming("a", put(source, "a")));
+        DotSet deleted = DotSet.of(put(open(new TestStorage(), 3), "a"));
+        source.receive(new IncomingRecord(bytes("a"), new Record(List.of(), deleted), DotSet.empty()));
+
+        receivePage(null);
+
+        assertThat(stored("a").context()).isEqualTo(deleted);
+    }
+
+    private void receivePartial(String key, Dot dot) {
+        KeyedRecord entry = new KeyedRecord(bytes(key), source.repair().record(bytes(key)), DotSet.of(dot));
+        receiver.repair()
+                .receiveStreamed(
+                        PEER,
+                        source.seen(),
+                        new StreamedRange(null, null, List.of(entry), List.of(), source.seen(), source.seen(), true));
     }
 
     private void settle() {

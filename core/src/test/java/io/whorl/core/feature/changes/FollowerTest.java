@@ -26,6 +26,7 @@ import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.RetiredIncarnations;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -364,6 +365,51 @@ class FollowerTest extends FollowerFixture {
         world.run(100);
 
         assertThat(listPage(first.source(), first.contextCursor(), "l").stamp()).isEqualTo(StampTable.NONE);
+    }
+
+    @Test
+    void await_current_fails_without_a_read_quorum() {
+        start();
+        follow();
+        world.isolate(a);
+
+        List<String> outcomes = awaitCurrent(5_000);
+        world.run(6_000);
+
+        assertThat(outcomes).containsExactly("TIMED_OUT");
+    }
+
+    @Test
+    void a_survey_has_a_write_that_only_the_first_replica_has() {
+        start();
+        follow();
+        world.loses = RECORDS.or(REPAIR);
+        world.until(a.write(bucket, "k", Mutation.put(WorldNode.bytes("v"), 0), 1)::isDone);
+
+        assertThat(ask(FollowQuery.SURVEY).seen().isEmpty()).isFalse();
+    }
+
+    @Test
+    void a_token_with_an_unknown_retirement_resumes_with_a_listing() {
+        start();
+        a.put(bucket, "k", "v");
+        DotSet foreign = DotSet.ofRetired(7, RetiredIncarnations.none().with(7, List.of(9L)));
+
+        create(ListingContent.ALL).startAt(List.of(new FollowPosition(foreign, foreign, true)), retired());
+        world.run(100);
+
+        assertThat(map.values).containsEntry("k", "v");
+    }
+
+    @Test
+    void a_write_is_newer_than_a_change_that_its_node_has_delivered() {
+        start();
+        follow();
+        b.clockOffset = Duration.ofDays(1).toMillis();
+        long delivered = b.put(bucket, "k", "v").result.timestamp();
+        world.until(() -> map.values.containsKey("k"));
+
+        assertThat(a.put(bucket, "other", "v").result.timestamp()).isGreaterThan(delivered);
     }
 
     private FollowResult listPage(FollowSource source, long cursor, String from) {

@@ -18,6 +18,7 @@ import io.whorl.core.spi.StorageEngine.PreviousShutdown;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.TestWorld;
 import io.whorl.core.testing.WorldNode;
+import io.whorl.core.version.Record;
 import io.whorl.core.version.Subtotal;
 import java.time.Duration;
 import java.util.List;
@@ -267,5 +268,12 @@ class CounterAddTest {
         assertThat(nodes.get(2).put(values, "k", "v").failure).isNull();
         assertThat(nodes).allMatch(node -> node.node.state().orElseThrow().level() == ClusterLevel.EXPIRY);
         assertThat(world.count(ReplicaMessage.RequestRejected.class)).isZero();
+    }
+
+    @Test
+    void an_unconfirmed_add_with_an_expiry_restarts_a_counter_that_its_replica_may_have_swept() {
+        assertThat(CounterAdd.unconfirmed(Record.empty(), null, 101, Mutation.addition(1, 3_000), 1, 2_000)
+                        .isRestart())
+                .isTrue();
     }
 }
