@@ -64,6 +64,7 @@ class SnapshotProbeTest {
             }
             rocks.db().compactRange(records);
         }
+        await("the deletion of replaced files").until(() -> bytesOf(files()) < 2 * KEYS * VALUE_BYTES);
         rocks.db().delete(records, key(0));
         rocks.db().delete(records, key(KEYS - 1));
         leaveSpare(SPARE_BYTES);
@@ -159,8 +160,11 @@ class SnapshotProbeTest {
     private long freeBytes() {
         Map<String, Long> stored = new HashMap<>(snapshot);
         stored.putAll(files());
-        return capacityBytes
-                - stored.values().stream().mapToLong(Long::longValue).sum();
+        return capacityBytes - bytesOf(stored);
+    }
+
+    private static long bytesOf(Map<String, Long> files) {
+        return files.values().stream().mapToLong(Long::longValue).sum();
     }
 
     private Map<String, Long> files() {
