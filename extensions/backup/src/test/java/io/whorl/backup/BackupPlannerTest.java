@@ -2,17 +2,27 @@ package io.whorl.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
+import io.whorl.api.CopiesLeft;
+import io.whorl.api.DataLoss;
+import io.whorl.api.LastEnd;
+import io.whorl.api.NodeStatus;
 import io.whorl.core.config.NodeOptions;
+import io.whorl.support.Waits;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
 import io.whorl.testkit.simulation.world.SimulatedHost;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,5 +53,44 @@ class BackupPlannerTest {
                 throw new UncheckedIOException(e);
             }
         });
+    }
+
+    @Test
+    void a_backup_records_a_loss_that_is_reported_while_it_runs(@TempDir Path directory) throws IOException {
+        DataLoss loss = new DataLoss("orders", 1, OptionalLong.empty(), CopiesLeft.NONE, List.of("node-2"));
+        List<DataLoss> reported = new CopyOnWriteArrayList<>();
+        try (Whorl node =
+                Whorl.builder().requestTimeout(Waits.LIMIT).partitions(1).start()) {
+            node.createBucket("orders", BucketOptions.defaults());
+            Whorl reporting = (Whorl) Proxy.newProxyInstance(
+                    getClass().getClassLoader(),
+                    new Class<?>[] {Whorl.class},
+                    (self, method, arguments) ->
+                            method.getName().equals("status") ? statusWith(reported) : method.invoke(node, arguments));
+
+            Backup.of(reporting).progress(progress -> reported.add(loss)).to(directory);
+
+            assertThat(LossFile.buckets(directory)).containsExactly("orders");
+        }
+    }
+
+    private static NodeStatus statusWith(List<DataLoss> lost) {
+        return new NodeStatus(
+                "node-1",
+                "",
+                1,
+                LastEnd.CLOSED,
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                List.of(),
+                0,
+                0,
+                0,
+                0,
+                List.of(),
+                false,
+                List.of(),
+                lost);
     }
 }

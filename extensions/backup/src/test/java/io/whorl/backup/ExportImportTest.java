@@ -15,9 +15,12 @@ import io.whorl.api.CompositeKey;
 import io.whorl.api.WriteOptions;
 import io.whorl.support.Waits;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -436,5 +440,21 @@ class ExportImportTest {
         assertThat(node.counters(visits, Codec.utf8()).scanVersions().stream()
                         .map(counter -> counter.getValue().expiry()))
                 .containsExactly(Optional.empty());
+    }
+
+    @Test
+    void an_import_fails_if_its_file_grows_after_the_validation() throws IOException {
+        // When the first batch is written, the rest of the file is larger than the reader's buffers.
+        String rows = IntStream.range(0, 1_500)
+                .mapToObj(key -> key + "," + "x".repeat(500) + "\n")
+                .collect(Collectors.joining());
+        Path file = Files.writeString(directory.resolve("carts.csv"), "key,value\n" + rows);
+
+        try (PrintStream producer =
+                new PrintStream(Files.newOutputStream(file, StandardOpenOption.APPEND), true, StandardCharsets.UTF_8)) {
+            Import growing = Import.from(file).progress(progress -> producer.print("late,book\n"));
+
+            assertThatThrownBy(() -> growing.into(node, name)).hasMessageContaining("changed during the import");
+        }
     }
 }

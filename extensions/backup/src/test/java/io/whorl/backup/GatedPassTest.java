@@ -6,15 +6,22 @@ import io.whorl.Whorl;
 import io.whorl.api.Codec;
 import io.whorl.api.Registers;
 import io.whorl.backup.bucket.RegisterReader;
+import io.whorl.core.ring.TransactionBucket;
+import io.whorl.internal.register.RegisterOps;
+import io.whorl.internal.register.RegistersHandle;
+import io.whorl.internal.request.Encoding;
 import io.whorl.support.Waits;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -192,6 +199,51 @@ class GatedPassTest {
         assertThat(report.transactionsConsistent()).isFalse();
         assertThat(report.keys()).containsEntry("east", 2L);
         assertThat(node.buckets()).doesNotContainKey("east");
+    }
+
+    @Test
+    void a_pass_is_not_consistent_if_the_gate_was_opened_after_its_last_renewal() throws IOException {
+        accounts(node, "east").putIfAbsent("a0", 10L);
+        transfer();
+        BackupPlanner planner = new BackupPlanner(node, Optional.empty(), directory);
+        BackupManifest.SavedBucket planned =
+                planner.plan(Optional.empty()).buckets().get(0);
+        Files.createDirectories(BackupManifest.file(directory, 0, 0).getParent());
+        // The pass looks up each part after it has closed the gate.
+        @SuppressWarnings("serial")
+        Map<Integer, PartFile.PartSummary> files = new TreeMap<>() {
+            @Override
+            public boolean containsKey(Object part) {
+                openGate();
+                return super.containsKey(part);
+            }
+        };
+        GatedPass pass = new GatedPass(
+                node,
+                directory,
+                Optional.empty(),
+                List.of(new BackupManifest.SavedBucket(planned.name(), planned.parts(), planned.options(), files)));
+
+        assertThat(pass.run(planner, false)).isFalse();
+        assertThat(files).isEmpty();
+        assertThat(Backup.of(node).to(directory).transactionsConsistent()).isTrue();
+    }
+
+    /** Removes the gate's register, as a transaction does when the gate has timed out. */
+    private void openGate() {
+        RegisterOps<?, ?> east = ((RegistersHandle<?, ?>) accounts(node, "east")).ops();
+        Registers<byte[], byte[]> gates = new RegistersHandle<>(new RegisterOps<>(
+                east.requests(),
+                east.requests()
+                        .newestState("opening the gate", east.timeoutNanos())
+                        .transactionBucket()
+                        .orElseThrow(),
+                new Encoding<>(TransactionBucket.NAME, Codec.bytes(), Codec.bytes(), 0),
+                new AtomicLongArray(east.partitions()),
+                east.timeoutNanos(),
+                null));
+        gates.get(TransactionBucket.gateKey())
+                .ifPresent(gate -> gates.remove(TransactionBucket.gateKey(), gate.version()));
     }
 
     private Backup afterFirstPass(Runnable action) {

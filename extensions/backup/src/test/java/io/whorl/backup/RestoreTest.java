@@ -7,15 +7,30 @@ import io.whorl.Whorl;
 import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.Counters;
+import io.whorl.backup.bucket.BackupEntry;
+import io.whorl.core.config.Config;
+import io.whorl.core.config.NodeOptions;
+import io.whorl.core.spi.StorageEngine;
+import io.whorl.internal.HostOptions;
+import io.whorl.internal.NodeMemory;
+import io.whorl.internal.host.NodeResources;
+import io.whorl.internal.lane.CombiningLaneGroup;
+import io.whorl.internal.node.EmbeddedNode;
+import io.whorl.storage.HeapStorageEngine;
 import io.whorl.support.Waits;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -167,6 +182,68 @@ class RestoreTest {
         Restore.from(tuesday).resume().into(node);
 
         assertThat(carts(node).get("alice")).contains("lamp");
+    }
+
+    @Test
+    void restored_keys_are_synced_even_if_their_bucket_does_not_ask_for_it() {
+        HeapStorageEngine disk = new HeapStorageEngine();
+        AtomicReference<StorageEngine> synced = new AtomicReference<>();
+        InvocationHandler copyOnSync = (self, method, arguments) -> {
+            if (method.getName().equals("sync")) {
+                synced.updateAndGet(earlier -> disk.copy());
+            }
+            return method.invoke(disk, arguments);
+        };
+        try (Whorl target = startWithRareSyncs((StorageEngine) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {StorageEngine.class}, copyOnSync))) {
+            Restore.from(monday).bucket("carts").into(target);
+
+            try (Whorl afterPowerLoss = startWithRareSyncs(synced.get())) {
+                assertThat(carts(afterPowerLoss).get("alice")).contains("book");
+            }
+        }
+    }
+
+    @Test
+    void a_restore_fails_if_it_has_left_out_siblings() throws IOException {
+        // Only a network partition creates such a key, so a resumed backup adopts a prepared file instead.
+        Backup interrupted = Backup.of(node).progress(progress -> {
+            throw new CancellationException();
+        });
+        assertThatThrownBy(() -> interrupted.to(tuesday)).isInstanceOf(CancellationException.class);
+        byte[] value = new byte[BackupEntry.MAX_TOTAL_VALUE_BYTES / 3 + 1];
+        BackupEntry oversized = new BackupEntry(Codec.utf8().encode("alice"), 0, List.of(value, value, value));
+        Path part = BackupManifest.file(tuesday, 0, 0);
+        PartFile.write(part, entries -> entries.accept(oversized));
+        DurableFiles.finish(part);
+        Backup.of(node).to(tuesday);
+
+        try (Whorl target = Whorl.builder()
+                .requestTimeout(Waits.LIMIT)
+                .partitions(1)
+                .maxValueSize(value.length)
+                .start()) {
+            assertThatThrownBy(() -> Restore.from(tuesday).into(target))
+                    .hasMessageContainingAll("the oldest siblings", "'alice' of bucket 'carts'");
+            assertThat(visits(target).get("home")).isEqualTo(41);
+        }
+    }
+
+    private static Whorl startWithRareSyncs(StorageEngine disk) {
+        Config options = Config.DEFAULTS
+                .with(NodeOptions.PARTITIONS, 1)
+                .with(NodeOptions.SYNC_INTERVAL, Duration.ofHours(1))
+                .with(HostOptions.START_TIMEOUT, Waits.LIMIT)
+                .with(HostOptions.REQUEST_TIMEOUT, Waits.LIMIT)
+                .with(HostOptions.LANES, 1)
+                .with(HostOptions.MEMORY, new NodeMemory(16 << 20, 1));
+        return EmbeddedNode.open(
+                        options,
+                        (config, threads, failures) -> new NodeResources(
+                                new CombiningLaneGroup(1, threads.apply("lane"), 1 << 16, failures),
+                                Optional.empty(),
+                                disk))
+                .awaitReady();
     }
 
     private void interruptAfter(String bucket) {

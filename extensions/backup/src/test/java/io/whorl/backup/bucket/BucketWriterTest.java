@@ -4,20 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.whorl.Whorl;
+import io.whorl.api.AsyncBucket;
 import io.whorl.api.Bucket;
 import io.whorl.api.BucketOptions;
 import io.whorl.api.Codec;
 import io.whorl.api.ReadOptions;
+import io.whorl.api.RequestTimedOutException;
 import io.whorl.core.config.NodeOptions;
 import io.whorl.core.message.RepairMessage;
 import io.whorl.internal.raw.RawBucket;
 import io.whorl.support.Waits;
 import io.whorl.testkit.simulation.product.SimulatedCluster;
 import io.whorl.testkit.simulation.product.VirtualTime;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -146,6 +152,36 @@ class BucketWriterTest {
                             .values())
                     .containsExactly(7L, 8L);
         });
+    }
+
+    @Test
+    void the_retry_of_a_failed_put_keeps_a_value_that_has_arrived_meanwhile() {
+        try (Whorl node = startNode()) {
+            BucketOptions options = values(node).options();
+            Bucket<ByteBuffer, byte[]> stored =
+                    RawBucket.withStoredKeys(node, "values", options).values();
+            AsyncBucket<ByteBuffer, byte[]> failingPuts = proxy(AsyncBucket.class, (self, method, arguments) -> {
+                if (method.getName().equals("containsKey")) {
+                    return method.invoke(stored.async(), arguments);
+                }
+                values(node).put(0, 9L);
+                return CompletableFuture.failedFuture(new RequestTimedOutException(0, 1, "no replica has responded"));
+            });
+            Bucket<ByteBuffer, byte[]> bucket = proxy(
+                    Bucket.class,
+                    (self, method, arguments) ->
+                            method.getName().equals("async") ? failingPuts : method.invoke(stored, arguments));
+
+            new BucketWriter.ValueBucketWriter(node, bucket, options, true, node::clusterTime)
+                    .write(List.of(entry(0, 7)));
+
+            assertThat(values(node).fetch(0).values()).containsExactly(9L);
+        }
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T> T proxy(Class<? super T> type, InvocationHandler handler) {
+        return (T) Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler);
     }
 
     private static Whorl startNode() {

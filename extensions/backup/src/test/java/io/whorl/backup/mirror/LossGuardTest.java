@@ -8,6 +8,8 @@ import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
 import io.whorl.core.version.Dot;
 import io.whorl.core.version.DotSet;
+import io.whorl.core.version.RetiredIncarnations;
+import io.whorl.internal.feed.ScriptedFeedHealth;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +56,29 @@ class LossGuardTest {
 
         assertThat(guard.mayHaveLost(either.origin(), ABSENT_AFTER_TWO_WRITES, false))
                 .isTrue();
+    }
+
+    @Test
+    void an_absence_proves_nothing_during_an_outage_of_the_source() {
+        ScriptedFeedHealth stream = new ScriptedFeedHealth();
+
+        stream.beginOutage();
+        assertThat(guard.isUndecided(stream.health())).isTrue();
+
+        stream.endOutage();
+        assertThat(guard.isUndecided(stream.health())).isFalse();
+    }
+
+    @Test
+    void an_absence_proves_nothing_while_a_loss_is_noted_only_as_a_rollback() {
+        ScriptedFeedHealth stream = new ScriptedFeedHealth();
+
+        stream.loseWrites();
+        guard.noteRollbacks(stream.health());
+        assertThat(guard.isUndecided(stream.health())).isTrue();
+
+        guard.noteLostWrites(stream.health(), RetiredIncarnations.none());
+        assertThat(guard.isUndecided(stream.health())).isFalse();
     }
 
     private static LedgerEntry entryOf(LatestWrite origin) {
