@@ -245,7 +245,7 @@ final class PurgeCompactor implements AutoCloseable {
         }
         long startNanos = System.nanoTime();
         try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true)) {
-            if (needsProbe() && new SnapshotProbe(rocks, space, withheld).suspendIfHeld()) {
+            if (needsProbe() && new SnapshotProbe(rocks, space, withheld, pacer::holdWhile).suspendIfHeld()) {
                 reportSuspension();
                 return false;
             }

@@ -3,8 +3,11 @@ package io.whorl.storage;
 import io.whorl.core.spi.Space;
 import io.whorl.storage.WithheldSpace.VolumeUsage;
 import io.whorl.storage.directory.FreeSpaceGuard;
+import java.io.File;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.rocksdb.CompactionOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
@@ -27,11 +30,15 @@ final class SnapshotProbe {
     private final RocksHandles rocks;
     private final FreeSpaceGuard space;
     private final WithheldSpace withheld;
+    private final Consumer<BooleanSupplier> waitWhile;
 
-    SnapshotProbe(RocksHandles rocks, FreeSpaceGuard space, WithheldSpace withheld) {
+    /** @param waitWhile waits for a limited time while a condition holds */
+    SnapshotProbe(
+            RocksHandles rocks, FreeSpaceGuard space, WithheldSpace withheld, Consumer<BooleanSupplier> waitWhile) {
         this.rocks = rocks;
         this.space = space;
         this.withheld = withheld;
+        this.waitWhile = waitWhile;
     }
 
     /** Suspends the purge and returns true if rewritten files keep their space. Never uses the reserve. */
@@ -76,6 +83,8 @@ final class SnapshotProbe {
         try (CompactionOptions options = new CompactionOptions()) {
             ExitGuard.tryRun(
                     () -> rocks.db().compactFiles(options, rocks.family(Space.RECORDS), names, file.level(), 0, null));
+            // RocksDB keeps the file until the scans and compactions that began before have ended.
+            waitWhile.accept(new File(file.path(), file.fileName())::exists);
         } catch (RocksDBException e) {
             // RocksDB may have taken the file for a compaction of its own. Any other cause also ends the purge.
             LOG.debug("could not rewrite {}", file.fileName(), e);

@@ -14,6 +14,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -24,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 
 /**
  * Uses 1.5 MB of records on a nearly full volume. The first and the last key have been deleted, so the first slice of a
@@ -123,6 +126,22 @@ class SnapshotProbeTest {
     }
 
     @Test
+    void waits_for_a_scan_that_still_uses_a_rewritten_file() throws RocksDBException {
+        snapshot = files();
+        RocksIterator scan = rocks.db().newIterator(records);
+        Consumer<BooleanSupplier> endScan = isInUse -> {
+            if (isInUse.getAsBoolean()) {
+                scan.close();
+            }
+        };
+        try {
+            assertThat(probe(endScan)).isTrue();
+        } finally {
+            scan.close();
+        }
+    }
+
+    @Test
     void does_not_use_the_reserve() throws RocksDBException {
         leaveSpare(VALUE_BYTES);
         snapshot = files();
@@ -132,7 +151,12 @@ class SnapshotProbeTest {
     }
 
     private boolean probe() throws RocksDBException {
-        return new SnapshotProbe(rocks, space, new WithheldSpace(space.budget().compactionBytes() / 2)).suspendIfHeld();
+        return probe(condition -> await("the deletion of the file").until(() -> !condition.getAsBoolean()));
+    }
+
+    private boolean probe(Consumer<BooleanSupplier> waitWhile) throws RocksDBException {
+        WithheldSpace withheld = new WithheldSpace(space.budget().compactionBytes() / 2);
+        return new SnapshotProbe(rocks, space, withheld, waitWhile).suspendIfHeld();
     }
 
     private PurgeCompactor startPurge() {
