@@ -18,6 +18,7 @@ import io.whorl.core.message.value.Mutation;
 import io.whorl.core.node.request.KeyRequest;
 import io.whorl.core.ring.BucketDefinition;
 import io.whorl.core.ring.Move;
+import io.whorl.core.ring.NodeId;
 import io.whorl.core.ring.ReplicaId;
 import io.whorl.core.ring.ReplicaSlots;
 import io.whorl.core.ring.state.ClusterChange;
@@ -295,5 +296,23 @@ class HandoverCheckTest {
         finishOn(outgoing);
 
         assertThat(check.result).isFalse();
+    }
+
+    @Test
+    void a_write_is_checked_again_if_the_slots_change_and_the_move_continues() {
+        start(1);
+        alsoLose(sent -> sent.is(ReplicaMessage.Read.class));
+        RecordingCallback<WriteResult> write = outgoing.write(bucket, key, put("new"), LOCAL);
+        world.run(10);
+        NodeId remote = moving.ring().preferenceList(move.partition()).stream()
+                .filter(node -> !moving.zoneOf(node).equals(moving.zoneOf(outgoing.id())))
+                .findFirst()
+                .orElseThrow();
+
+        epochs.deliverState(
+                outgoing, moving.after(new ClusterChange.Remove(remote)).state());
+
+        assertThat(await(write).result).isNull();
+        assertThat(write.failure.outcome()).isEqualTo(Outcome.NOT_APPLIED);
     }
 }

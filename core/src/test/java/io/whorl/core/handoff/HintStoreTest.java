@@ -352,4 +352,38 @@ class HintStoreTest {
 
         assertThat(delete.announced()).isEqualTo(DotSet.of(List.of(dot(1), dot(2), delete.dot())));
     }
+
+    @Test
+    void a_hint_behind_those_of_other_keys_and_partitions_keeps_its_author_from_being_retired() {
+        ReplicaId later = new ReplicaId(REPLICA.bucket(), REPLICA.partition() + 1);
+        node.storeHint(A, "a", 1, "one");
+        node.hints.storeHint(A, later, bytes("a"), record(dot(1), "one"), DotSet.of(dot(1)));
+
+        node.hints.write(later, bytes("b"), Mutation.put(bytes("two"), 0), 9, List.of(A), BUCKET);
+
+        assertThat(node.hints.mayContainDotsOf(incarnation -> incarnation == RUN))
+                .isTrue();
+    }
+
+    @Test
+    void a_value_is_not_stored_for_a_target_whose_hint_has_only_another_value() {
+        node.storeHint(A, "k", 1, "one");
+        node.storeHint(B, "k", 2, "two");
+        assertThat(node.hints.isStoredForAll(List.of(A, B), REPLICA, bytes("k"), dot(1)))
+                .isFalse();
+
+        node.storeHint(B, "k", 1, "one");
+        assertThat(node.hints.isStoredForAll(List.of(A, B), REPLICA, bytes("k"), dot(1)))
+                .isTrue();
+    }
+
+    @Test
+    void a_write_that_arrives_after_its_successor_is_still_announced() {
+        Record successor = Record.empty().put(DotSet.of(dot(1)), dot(2), bytes("two"), 2, 0);
+        node.hints.storeHint(A, REPLICA, bytes("k"), successor, DotSet.of(dot(2)));
+
+        node.storeHint(A, "k", 1, "one");
+
+        assertThat(node.hintsFor(A).get(0).announced()).isEqualTo(DotSet.of(List.of(dot(1), dot(2))));
+    }
 }

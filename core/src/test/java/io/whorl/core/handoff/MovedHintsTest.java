@@ -95,6 +95,41 @@ class MovedHintsTest extends OnePartitionFixture {
                 .containsExactly(RejectionReason.NOT_A_HOLDER);
     }
 
+    @Test
+    void a_duplicate_response_of_the_old_owner_does_not_count_for_the_new_owner() {
+        nodes.forEach(this::inform);
+        HintMessage.HandoffResponse response = holdResponse();
+        deliverOnly();
+
+        send(fallback, response);
+        send(fallback, response);
+
+        assertThat(hasHint(fallback)).isTrue();
+    }
+
+    @Test
+    void a_hint_stays_if_only_the_new_owner_has_acknowledged_it() {
+        nodes.forEach(this::inform);
+        HintMessage.HandoffResponse response = holdResponse();
+
+        send(fallback, new HintMessage.HandoffResponse(response.request(), replicaId(), List.of(), 1 << 20, 0));
+        world.run(20);
+
+        assertHasValue(incoming);
+        assertThat(hasHint(fallback)).isTrue();
+    }
+
+    @Test
+    void a_fallback_that_takes_over_the_slot_receives_the_dot_of_a_hinted_delete() {
+        nodes.forEach(this::inform);
+        Record deleted = new Record(List.of(), FOREIGN_WRITE);
+
+        shard(incoming).hints().storeHint(target.id(), replicaId(), KEY, deleted, FOREIGN_WRITE);
+        world.until(() -> !hasHint(incoming));
+
+        assertThat(replica(incoming).seen()).isEqualTo(FOREIGN_WRITE);
+    }
+
     private HintMessage.HandoffResponse holdResponse() {
         world.holds = message -> message.is(HintMessage.HandoffResponse.class);
         storeHint(fallback);

@@ -307,6 +307,39 @@ class TermWriterTest extends StoredRegistersFixture {
         assertThat(stored(first).promise().promised()).isGreaterThan(termOfRemoval);
     }
 
+    @Test
+    void a_value_does_not_get_the_age_of_a_lost_change_with_the_same_version() {
+        store(
+                KEY,
+                new RegisterRecord(
+                        new Term(TERM.epoch(), TERM.round(), TERM.writer() + 1),
+                        OLD.version(),
+                        OLD.operation() + 1,
+                        VALUE),
+                first);
+        changeSlots(slot(first), slot(second));
+        second.service.onMessage(
+                CALLER,
+                1,
+                new RegisterReplicaRequest(1, PARTITION, epoch, TERM, 0, RegisterReplicaAction.STORE, KEY, OLD, true));
+        world.run(10_000);
+
+        assertThat(execute(RegisterOperationType.GET, 0).age().committedNanos()).isZero();
+    }
+
+    @Test
+    void the_purge_of_an_older_tombstone_does_not_let_a_late_put_bring_back_a_register() {
+        store(new byte[] {2}, TOMBSTONE, first, second, third);
+        store(KEY, new RegisterRecord(TERM, 9, 9, null), first, second, third);
+        assignSlots();
+        execute(RegisterOperationType.GET, 0);
+        network.values().forEach(host -> host.losesRequest = request -> request.task() == RegisterReplicaAction.FORGET);
+
+        execute(RegisterOperationType.SETTLE, epoch);
+
+        assertThat(execute(RegisterOperationType.PUT_IF_ABSENT, 8).reply()).isEqualTo(RegisterWriterStatus.STANDS);
+    }
+
     /** Returns the writer's response, or null if the operation has to wait. */
     private RegisterWriterResponse execute(RegisterOperationType type, long expected) {
         long number = ++requests;

@@ -3,6 +3,7 @@ package io.whorl.internal.index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.whorl.api.Bucket;
 import io.whorl.api.Codec;
 import io.whorl.api.CodecException;
 import io.whorl.api.Index;
@@ -10,6 +11,7 @@ import io.whorl.api.IndexField;
 import io.whorl.api.KeyPage;
 import io.whorl.api.Scan;
 import io.whorl.internal.handle.OneNodeFixture;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -148,6 +150,43 @@ class IndexScanTest extends OneNodeFixture {
             assertThatThrownBy(
                             () -> texts.index(IndexField.text("/name")).scan().after(token))
                     .hasMessageContaining("another index");
+        });
+    }
+
+    @Test
+    void a_page_that_asks_several_partitions_again_repeats_no_key() {
+        partitions = 16;
+        run(() -> {
+            List<String> keys = IntStream.range(0, 200)
+                    .mapToObj(i -> "k" + i)
+                    .filter(key -> followed().partitionOf(Codec.utf8().encode(key)) < 3)
+                    .toList();
+            keys.forEach(key -> texts.put(key, String.valueOf(keys.indexOf(key))));
+
+            assertThat(pagedKeys(index().scan().pageSize(30))).isEqualTo(keys);
+        });
+    }
+
+    @Test
+    void a_slow_page_does_not_end_behind_a_key_that_it_has_not_read() {
+        run(() -> {
+            texts.putAll(Map.of("a", "[1, 4]", "b", "2", "c", "3", "d", "5"));
+            index();
+            Bucket<String, String> remote =
+                    world.newMachine().connect(cluster).bucket("texts", Codec.utf8(), Codec.utf8());
+            Iterator<String> keys = remote.timeout(Duration.ofSeconds(1))
+                    .index(FIELD)
+                    .scan()
+                    .pageSize(2)
+                    .keys()
+                    .iterator();
+            assertThat(List.of(keys.next(), keys.next())).containsExactly("a", "b");
+
+            cluster.hosts()
+                    .get(0)
+                    .pauseUntil(world.now() + Duration.ofMillis(600).toNanos());
+
+            assertThat(keys).toIterable().containsExactly("c", "d");
         });
     }
 

@@ -116,4 +116,18 @@ class ViewContentsTest {
 
         assertThat(contents.asMap()).containsOnlyKeys("kept");
     }
+
+    @Test
+    void a_listing_keeps_the_keys_that_it_updates_in_reverse_order() {
+        deliver(0, "a", "Oslo", 1);
+        deliver(0, "b", "Oslo", 2);
+        deliver(0, "deleted", "Oslo", 3);
+
+        contents.beginListing(0);
+        deliver(0, "b", "Rome", 4);
+        deliver(0, "a", "Rome", 5);
+        contents.endListing(0);
+
+        assertThat(contents.asMap()).isEqualTo(Map.of("a", "Rome", "b", "Rome"));
+    }
 }

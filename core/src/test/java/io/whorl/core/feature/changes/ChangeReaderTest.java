@@ -99,6 +99,18 @@ class ChangeReaderTest extends ReplicaPairFixture {
         assertThat(read(FollowMode.LIST).status()).isEqualTo(FollowStatus.RETIRED);
     }
 
+    @Test
+    void a_retirement_does_not_hide_a_repaired_delete_that_the_follower_lacks() {
+        deleteByReadRepair(KEY);
+        long afterDelete = read(FollowMode.POLL).contextCursor();
+
+        retirePeer();
+
+        assertThat(read(FollowMode.POLL).status()).isEqualTo(FollowStatus.RETIRED);
+        cursor = afterDelete;
+        assertThat(read(FollowMode.POLL).status()).isEqualTo(FollowStatus.SERVED);
+    }
+
     /** Deletes a delivered value without the dot of the delete, which therefore is not in the log. */
     private Dot deleteByReadRepair(byte[] key) {
         LocalWriteResult put = peer.write(key, PUT, 1);

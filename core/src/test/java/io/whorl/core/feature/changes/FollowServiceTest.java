@@ -7,7 +7,9 @@ import io.whorl.core.coordinate.CoordinatorOptions;
 import io.whorl.core.message.Envelope;
 import io.whorl.core.message.FollowMessage;
 import io.whorl.core.message.FollowMessage.FollowQuery;
+import io.whorl.core.message.FollowMessage.FollowQuery.FollowMode;
 import io.whorl.core.message.FollowMessage.FollowResult;
+import io.whorl.core.message.FollowMessage.FollowSource;
 import io.whorl.core.message.MoveMessage;
 import io.whorl.core.message.ReplicaMessage;
 import io.whorl.core.message.value.RejectionReason;
@@ -15,6 +17,7 @@ import io.whorl.core.testing.OnePartitionFixture;
 import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +73,18 @@ class FollowServiceTest extends OnePartitionFixture {
         assertThat(survey.result.lost()).isEqualTo(isLost);
     }
 
+    @Test
+    void an_equal_stamp_of_another_incarnation_does_not_prove_a_partition_unchanged() {
+        FollowResult poll = follow(new FollowQuery(
+                FollowMode.POLL, NO_DOTS, NO_DOTS, null, 0, new byte[0], true, new byte[0], true, null));
+        byte[] stamps = StampTable.encode(Map.of(0, poll.stamp()));
+        FollowSource source = poll.source();
+        FollowSource earlier = new FollowSource(source.node(), source.incarnation() - 1, source.generation());
+
+        assertThat(follow(FollowQuery.watch(source, stamps)).unchanged()).isNotEmpty();
+        assertThat(follow(FollowQuery.watch(earlier, stamps)).unchanged()).isEmpty();
+    }
+
     private List<RejectionReason> rejections(WorldNode node, long epoch) {
         world.sent.clear();
         node.receive(
@@ -80,5 +95,12 @@ class FollowServiceTest extends OnePartitionFixture {
         return sent(ReplicaMessage.RequestRejected.class).stream()
                 .map(ReplicaMessage.RequestRejected::reason)
                 .toList();
+    }
+
+    private FollowResult follow(FollowQuery query) {
+        RecordingCallback<FollowResult> outcome = new RecordingCallback<>();
+        nodes.get(0).node.follow(bucket, 0, query, CoordinatorOptions.of(0, Follower.QUERY_TIMEOUT_NANOS), outcome);
+        world.until(outcome::isDone);
+        return outcome.result;
     }
 }

@@ -10,7 +10,9 @@ import io.whorl.core.message.FollowMessage.FollowResult;
 import io.whorl.core.message.FollowMessage.FollowResult.FollowStatus;
 import io.whorl.core.message.FollowMessage.FollowSource;
 import io.whorl.core.message.ReplicaMessage.KeyedRecord;
+import io.whorl.core.message.value.Callback;
 import io.whorl.core.ring.NodeId;
+import io.whorl.core.testing.RecordingCallback;
 import io.whorl.core.testing.WorldNode;
 import io.whorl.core.version.Actor;
 import io.whorl.core.version.ActorRole;
@@ -143,6 +145,25 @@ class PartitionFollowerTest extends FollowerFixture {
                 .containsExactly(2);
     }
 
+    @Test
+    void a_wait_after_an_accepted_loss_lasts_until_the_lost_keys_are_removed() {
+        FollowResult afterLoss = empty(FollowStatus.SERVED, 1);
+        partition.startAfter(writes(1));
+        receive(pageWithMore(2, NO_DOTS));
+        receive(empty(FollowStatus.RETIRED, 1));
+        receive(afterLoss.with(StampTable.NONE, true));
+
+        RecordingCallback<Boolean> wait = awaitCurrent(afterLoss);
+        world.run(1_000);
+        assertThat(wait.isDone()).isFalse();
+
+        receive(afterLoss);
+        receive(afterLoss);
+        world.until(wait::isDone);
+        assertThat(wait.failure).isNull();
+        assertThat(map.values).isEmpty();
+    }
+
     private void receive(FollowResult result) {
         partition.onResult(result, 0, 0);
     }
@@ -171,5 +192,16 @@ class PartitionFollowerTest extends FollowerFixture {
     /** Returns the dots of an actor's first writes. */
     private static DotSet writes(int count) {
         return DotSet.range(ACTOR, 1, count);
+    }
+
+    /** Begins a wait for the partition, in which every survey has the given result. */
+    private RecordingCallback<Boolean> awaitCurrent(FollowResult survey) {
+        FollowScope scope = new FollowScope(0, 1, new byte[0], true, ListingContent.ALL);
+        FollowPort port = (number, query, callback) -> callback.onSuccess(survey);
+        follower = new Follower(world.lane(), port, scope, BucketOptions.defaults(), map, PlantedBugs.NONE);
+        RecordingCallback<Boolean> outcome = new RecordingCallback<>();
+        Callback<Void> onCurrent = Callback.of(nothing -> outcome.onSuccess(true), outcome::onFailure);
+        new CatchUpWait(follower, world.lane(), List.of(partition), onCurrent, ended -> {}).start(WorldNode.TIMEOUT);
+        return outcome;
     }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.whorl.api.BucketOptions;
 import io.whorl.core.coordinate.RequestParameters;
 import io.whorl.core.message.OrderMessage.SubtotalClaim;
+import io.whorl.core.message.OrderMessage.SubtotalGrant;
+import io.whorl.core.message.value.Mutation;
 import io.whorl.core.replica.IncomingRecord;
 import io.whorl.core.testing.OnePartitionFixture;
 import io.whorl.core.testing.WorldNode;
@@ -40,6 +42,21 @@ class SubtotalClaimsTest extends OnePartitionFixture {
         claimFoldOfFive(7);
 
         assertThat(Subtotal.total(subtotals())).isEqualTo(7);
+    }
+
+    @Test
+    void a_delete_that_misses_the_carry_prevents_a_fold_that_is_being_confirmed() {
+        int claimsBeforeConfirmation = 4;
+        world.holds = message ->
+                message.is(SubtotalGrant.class) && sent(SubtotalClaim.class).size() > claimsBeforeConfirmation;
+        claimFoldOfFive(5);
+        assertThat(world.held).hasSize(2);
+
+        replica(nodes.get(0)).write(KEY, Mutation.delete(FOREIGN_WRITE), 3);
+        world.release();
+        world.run(1_000);
+
+        assertThat(Subtotal.total(subtotals())).isZero();
     }
 
     private void claimFoldOfFive(long abandonedSum) {

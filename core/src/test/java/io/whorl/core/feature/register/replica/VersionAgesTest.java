@@ -92,4 +92,13 @@ class VersionAgesTest {
 
         assertThat(ages.ageNanos(KEY, 400)).isEqualTo(200);
     }
+
+    @Test
+    void an_operation_that_is_applied_again_with_another_version_resets_the_age() {
+        ages.onStored(KEY, FIRST, true, 200);
+
+        ages.onStored(KEY, new RegisterRecord(new Term(1, 2, 2), 2, FIRST.operation(), KEY), true, 500);
+
+        assertThat(ages.ageNanos(KEY, 600)).isEqualTo(100);
+    }
 }
