@@ -108,7 +108,7 @@ final class PurgeCompactor implements AutoCloseable {
         this.loss = loss;
         this.dropped = dropped;
         this.directory = directory;
-        this.withheld = new WithheldSpace(space.budget().compactionBytes() / 2);
+        this.withheld = new WithheldSpace(rocks.database(), space.budget().compactionBytes() / 2, System.nanoTime());
         this.marker = new TimeMarker(rocks.database().resolve("PURGED"));
         this.schedule = new PurgeSchedule(delay, System.nanoTime(), marker.age());
         this.thread = new BackgroundCheck(
@@ -133,7 +133,8 @@ final class PurgeCompactor implements AutoCloseable {
 
     private String describeObstacle(long bytes) {
         return "deleted data cannot be removed from the files in " + directory + ", because that takes " + bytes
-                + " bytes of temporary space; free some space or enlarge the volume";
+                + " bytes of temporary space; free some space or enlarge the volume"
+                + (withheld.isSuspended() ? ", or delete its snapshots" : "");
     }
 
     private String describeSuspension() {
@@ -269,7 +270,7 @@ final class PurgeCompactor implements AutoCloseable {
                     return false;
                 }
             }
-            withheld.onPurgeCompleted();
+            withheld.onPurgeCompleted(System.nanoTime());
             LOG.debug("purged {} bytes in {} ms", bytes, (System.nanoTime() - startNanos) / 1_000_000);
             return true;
         } catch (RocksDBException e) {
@@ -279,14 +280,11 @@ final class PurgeCompactor implements AutoCloseable {
         }
     }
 
-    /**
-     * Returns true if the first slice would leave too little space under a snapshot. A purge whose space has come back is not
-     * probed again: on a file system that frees deleted files late, it would never get beyond the probe.
-     */
+    /** Returns true if there may be a snapshot, under which the first slice would leave too little space. */
     private boolean needsProbe() throws RocksDBException {
         return !space.hasSpaceFor(total(SST_BYTES_PROPERTY))
                 && !space.hasSpaceFor(space.reserveBytes() + largestStepBytes())
-                && !withheld.hasReturned(usage());
+                && withheld.needsProbe(usage(), System.nanoTime());
     }
 
     private void reportSuspension() {

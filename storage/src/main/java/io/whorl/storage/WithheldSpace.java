@@ -1,7 +1,10 @@
 package io.whorl.storage;
 
+import io.whorl.core.version.ByteWriter;
 import io.whorl.storage.PurgeSchedule.PurgeDelay;
 import io.whorl.storage.directory.FreeSpaceGuard;
+import io.whorl.storage.directory.SealedFile;
+import io.whorl.storage.directory.TimeMarker;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +20,8 @@ import java.util.stream.Stream;
  *
  * <p>The measure is the <em>capacity</em>: the spare space plus the size of the database's files. The node's own writes do not
  * change it. Another program's writes do, so a loss counts only if the files that a slice has deleted can explain it. Such
- * writes can still look like a snapshot, so a suspended purge is tried again from time to time.
+ * writes can still look like a snapshot, so a suspended purge is tried again from time to time. Each attempt costs space,
+ * so a suspension is stored and outlasts a restart.
  */
 final class WithheldSpace {
 
@@ -43,18 +47,45 @@ final class WithheldSpace {
         }
     }
 
+    private final Path file;
     private final long toleranceBytes;
     private VolumeUsage previous;
     private long withheldBytes;
     private long capacityToResume;
     private long suspendedAt;
+    private boolean wasSuspendedWhileFull;
+    private boolean isFromEarlierProcess;
+
+    /** The time until which a completed purge makes a probe unnecessary. */
+    private long trustedUntil;
 
     /** The number of consecutive purges that have been suspended. */
     private volatile int suspensions;
 
     /** @param toleranceBytes the loss of capacity that preallocated files can explain */
-    WithheldSpace(long toleranceBytes) {
+    WithheldSpace(Path database, long toleranceBytes, long nanos) {
+        this.file = database.resolve("PURGE_SUSPENDED");
         this.toleranceBytes = toleranceBytes;
+        this.trustedUntil = nanos;
+        SealedFile.read(file).ifPresent(stored -> {
+            suspensions = stored.i32();
+            capacityToResume = stored.i64();
+            suspendedAt = nanos - new TimeMarker(file).age().toNanos();
+            isFromEarlierProcess = true;
+        });
+    }
+
+    /**
+     * Returns false if a {@link SnapshotProbe} would only hold up the purge. There are two such cases:
+     *
+     * <ul>
+     *   <li>A purge has just completed. Writes are then so fast that the next one must not be suspended by mistake.
+     *   <li>The lost space has come back. On a file system that frees deleted files late, a purge would otherwise never get
+     *       beyond its probe. This does not count after a restart, which also returns preallocated space.
+     * </ul>
+     */
+    boolean needsProbe(VolumeUsage usage, long nanos) {
+        return nanos - trustedUntil >= 0 && (isFromEarlierProcess || !hasReturned(usage));
     }
 
     void onPurgeStarted(VolumeUsage usage) {
@@ -72,7 +103,9 @@ final class WithheldSpace {
         return counted;
     }
 
-    void onPurgeCompleted() {
+    void onPurgeCompleted(long nanos) {
+        trustedUntil = nanos + PurgeDelay.DEFAULT.min().toNanos();
+        file.toFile().delete();
         suspensions = 0;
     }
 
@@ -83,6 +116,9 @@ final class WithheldSpace {
         }
         capacityToResume = previous.capacity() + withheldBytes / 2;
         suspendedAt = nanos;
+        wasSuspendedWhileFull = previous.spareBytes() < 0;
+        isFromEarlierProcess = false;
+        SealedFile.write(file, new ByteWriter().i32(suspensions + 1).i64(capacityToResume));
         suspensions++;
         return true;
     }
@@ -92,7 +128,7 @@ final class WithheldSpace {
     }
 
     /** Returns true if a purge is suspended, and half of the space that it has cost is back. */
-    boolean hasReturned(VolumeUsage usage) {
+    private boolean hasReturned(VolumeUsage usage) {
         return isSuspended() && usage.capacity() >= capacityToResume;
     }
 
@@ -108,7 +144,7 @@ final class WithheldSpace {
         }
         long waited = nanos - suspendedAt;
         if (usage.spareBytes() < 0) {
-            return suspensions == 1 || previous.spareBytes() >= 0 || waited >= RETRY_WHILE_FULL.toNanos();
+            return suspensions == 1 || !wasSuspendedWhileFull || waited >= RETRY_WHILE_FULL.toNanos();
         }
         Duration pause = suspensions == 1 && isDue ? PurgeDelay.DEFAULT.min() : PurgeDelay.DEFAULT.max();
         return waited >= pause.toNanos();

@@ -110,6 +110,18 @@ class SnapshotProbeTest {
     }
 
     @Test
+    void a_full_node_still_names_the_snapshot_after_a_restart() throws RocksDBException {
+        snapshot = files();
+        assertThat(probe()).isTrue();
+        leaveSpare(-RESERVE_BYTES);
+
+        try (PurgeCompactor compactor = startPurge()) {
+            await("a lack of space").until(() -> compactor.obstacle().orElse("").contains("temporary space"));
+            assertThat(compactor.obstacle().orElseThrow()).contains("snapshots");
+        }
+    }
+
+    @Test
     void rewrites_only_two_files_if_there_is_no_snapshot() throws RocksDBException {
         Map<String, Long> before = files();
 
@@ -155,7 +167,8 @@ class SnapshotProbeTest {
     }
 
     private boolean probe(Consumer<BooleanSupplier> waitWhile) throws RocksDBException {
-        WithheldSpace withheld = new WithheldSpace(space.budget().compactionBytes() / 2);
+        WithheldSpace withheld =
+                new WithheldSpace(rocks.database(), space.budget().compactionBytes() / 2, System.nanoTime());
         return new SnapshotProbe(rocks, space, withheld, waitWhile).suspendIfHeld();
     }
 

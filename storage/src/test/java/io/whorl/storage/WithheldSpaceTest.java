@@ -3,13 +3,26 @@ package io.whorl.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.whorl.storage.WithheldSpace.VolumeUsage;
+import io.whorl.storage.directory.TimeMarker;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A slice rewrites 10 of a database's 100 bytes, with 50 to spare. */
 class WithheldSpaceTest {
-    private final WithheldSpace withheld = new WithheldSpace(2);
+    @TempDir
+    Path database;
+
+    private WithheldSpace withheld;
+
+    @BeforeEach
+    void start() {
+        withheld = new WithheldSpace(database, 2, 0);
+    }
 
     @Test
     void suspends_a_purge_until_the_space_of_its_input_is_back() {
@@ -53,9 +66,55 @@ class WithheldSpaceTest {
         assertThat(withheld.mayResume(rewritten(-1), Duration.ofHours(1).toNanos(), true))
                 .isTrue();
 
-        withheld.onPurgeCompleted();
+        withheld.onPurgeCompleted(0);
         assertThat(withheld.isSuspended()).isFalse();
         assertThat(isSuspendedWith(50)).isFalse();
+    }
+
+    @Test
+    void a_suspension_outlasts_restarts_until_a_purge_completes() {
+        assertThat(isSuspendedWith(40)).isTrue();
+        assertThat(isSuspendedWith(40)).isTrue();
+
+        start();
+        assertThat(withheld.isSuspended()).isTrue();
+        assertThat(withheld.mayResume(rewritten(40), Duration.ofMinutes(5).toNanos(), true))
+                .isFalse();
+        assertThat(withheld.mayResume(rewritten(50), 1, false)).isTrue();
+        assertThat(withheld.mayResume(rewritten(-1), 1, false)).isTrue();
+
+        withheld.onPurgeCompleted(0);
+        start();
+        assertThat(withheld.isSuspended()).isFalse();
+    }
+
+    @Test
+    void a_restart_does_not_prolong_a_suspension() {
+        assertThat(isSuspendedWith(40)).isTrue();
+        new TimeMarker(database.resolve("PURGE_SUSPENDED")).write(Instant.now().minus(Duration.ofDays(1)));
+
+        start();
+        assertThat(withheld.mayResume(rewritten(40), 1, false)).isTrue();
+    }
+
+    @Test
+    void returned_space_makes_a_probe_unnecessary_unless_a_restart_may_explain_it() {
+        assertThat(isSuspendedWith(40)).isTrue();
+        start();
+        assertThat(withheld.needsProbe(rewritten(50), 1)).isTrue();
+
+        assertThat(isSuspendedWith(40)).isTrue();
+        assertThat(withheld.needsProbe(rewritten(40), 1)).isTrue();
+        assertThat(withheld.needsProbe(rewritten(50), 1)).isFalse();
+    }
+
+    @Test
+    void a_purge_that_closely_follows_a_complete_one_needs_no_probe() {
+        withheld.onPurgeCompleted(0);
+
+        assertThat(withheld.needsProbe(rewritten(50), 1)).isFalse();
+        assertThat(withheld.needsProbe(rewritten(50), Duration.ofMinutes(1).toNanos()))
+                .isTrue();
     }
 
     private boolean isSuspendedWith(long spareBytes) {
